@@ -2,6 +2,7 @@ package io.mq.batch;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -21,6 +22,11 @@ public final class Partitioner {
         }
         int number = key.map(Partitioner::murmur2).orElseGet(turn::getAndIncrement);
         return (number & Integer.MAX_VALUE) % partitions;
+    }
+
+    /** The shard whose leader knows the members of the consumer group of this name. */
+    public static int homeOf(String name, int shards) {
+        return (murmur2(StandardCharsets.UTF_8.encode(name)) & Integer.MAX_VALUE) % shards;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.mq.client;
 
 import io.mq.batch.RecordBatch;
+import io.mq.proto.Position;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -18,6 +19,9 @@ final class AssignedPartition {
 
     /** The generation that commits have to carry. */
     long generation;
+
+    /** Of the stream that brings its messages. */
+    TakenCredit credit;
 
     /** Batches that were received and not handed out, in order. */
     final Queue<RecordBatch> received = new ArrayDeque<>();
@@ -109,6 +113,30 @@ final class AssignedPartition {
         receivedBytes = 0;
     }
 
+    long receivedMessages() {
+        return received.stream().mapToLong(RecordBatch::count).sum();
+    }
+
+    /** How far the partition was received. */
+    Position toPosition() {
+        return Position.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setGeneration(generation)
+                .setOffset(expected)
+                .build();
+    }
+
+    /** Has a new stream begin behind what is here, or where nothing is missing. */
+    void expectRest() {
+        if (hasHole) {
+            credit.takeInVain(this);
+            hasHole = false;
+            expected = position;
+        }
+        expected = Math.max(expected, position);
+    }
+
     boolean hasMessages() {
         return announced && !paused && !revoked && (current != null || !received.isEmpty());
     }
@@ -120,6 +148,7 @@ final class AssignedPartition {
         AssignedPartition moved = new AssignedPartition(partition, generation, offset);
         moved.announced = announced;
         moved.paused = paused;
+        moved.credit = credit;
         return moved;
     }
 }

@@ -20,7 +20,6 @@ final class Assignments {
     private final ConsumerConfig config;
     private final ConsumerLock lock;
     private final ReadyLine line;
-    private final TakenCredit credit;
 
     private final Map<TopicPartition, AssignedPartition> assigned = new HashMap<>();
 
@@ -31,11 +30,10 @@ final class Assignments {
 
     private MqException closed;
 
-    Assignments(ConsumerConfig config, ConsumerLock lock, ReadyLine line, TakenCredit credit) {
+    Assignments(ConsumerConfig config, ConsumerLock lock, ReadyLine line) {
         this.config = config;
         this.lock = lock;
         this.line = line;
-        this.credit = credit;
     }
 
     // ---- what the server says
@@ -43,9 +41,10 @@ final class Assignments {
     /**
      * Notes that the server has assigned a partition to this consumer.
      *
+     * @param credit of the stream that brings the partition's messages
      * @return whether it continues the assignment of the lost stream, whose unanswered commits are then sent again
      */
-    boolean assign(TopicPartition name, long generation, long offset) {
+    boolean assign(TopicPartition name, long generation, long offset, TakenCredit credit) {
         boolean[] continued = new boolean[1];
         lock.change(() -> {
             AssignedPartition before = suspended.remove(name);
@@ -63,6 +62,7 @@ final class Assignments {
                     events.add(new AssignmentEvent(Change.ASSIGNED, present));
                 }
             }
+            present.credit = credit;
             assigned.put(name, present);
             line.enter(present);
         });
@@ -85,7 +85,7 @@ final class Assignments {
             AssignedPartition partition = assigned.get(name);
             if (partition != null && partition.generation == generation && !partition.revoked) {
                 partition.revoked = true;
-                credit.takeInVain(partition);
+                partition.credit.takeInVain(partition);
                 events.add(new AssignmentEvent(Change.REVOKED, partition));
             }
         });
@@ -102,8 +102,16 @@ final class Assignments {
                 }
             }
             assigned.clear();
-            credit.reset();
         });
+    }
+
+    /** The same for one partition, whose stream goes on. */
+    void suspend(TopicPartition name) {
+        lock.change(() -> reading(name).ifPresent(partition -> {
+            partition.credit.takeInVain(partition);
+            partition.hasHole = false;
+            suspended.put(name, assigned.remove(name));
+        }));
     }
 
     /** Gives up the partitions that the new stream was not assigned: they belong to others. */
@@ -217,7 +225,7 @@ final class Assignments {
 
     /** Puts the same assignment, from another offset on, in the place of this one. The caller holds the lock. */
     AssignedPartition move(AssignedPartition partition, long offset) {
-        credit.takeInVain(partition);
+        partition.credit.takeInVain(partition);
         AssignedPartition moved = partition.movedTo(offset);
         assigned.put(partition.partition, moved);
         return moved;
@@ -233,6 +241,11 @@ final class Assignments {
     /** Whether this assignment is still the partition's. The caller holds the lock. */
     boolean isKnown(AssignedPartition partition) {
         return assigned.get(partition.partition) == partition || suspended.get(partition.partition) == partition;
+    }
+
+    /** The partition's assignment, unless it is suspended or revoked. */
+    Optional<AssignedPartition> reading(TopicPartition name) {
+        return lock.get(() -> Optional.ofNullable(assigned.get(name)).filter(partition -> !partition.revoked));
     }
 
     Optional<AssignedPartition> find(TopicPartition name) {

@@ -62,20 +62,23 @@ final class Commits {
 
     /** Returns the partition's commits of earlier streams, now of this generation, to be sent again on this stream. */
     List<Pending> continued(TopicPartition partition, long generation, ConsumeCall stream) {
-        List<Pending> continued = pending.stream()
-                .filter(commit -> commit.partition.equals(partition) && commit.sentOn != stream)
-                .toList();
+        List<Pending> continued = notSentOn(partition, stream);
         continued.forEach(commit -> commit.generation = generation);
         return continued;
     }
 
     /** Removes the partition's commits that were sent on an earlier stream: this one will not answer them. */
     List<Pending> removeLost(TopicPartition partition, ConsumeCall stream) {
-        List<Pending> lost = pending.stream()
-                .filter(commit -> commit.partition.equals(partition) && commit.sentOn != stream)
-                .toList();
+        List<Pending> lost = notSentOn(partition, stream);
         pending.removeAll(lost);
         return lost;
+    }
+
+    /** @param stream null where none is open */
+    List<Pending> notSentOn(TopicPartition partition, ConsumeCall stream) {
+        return pending.stream()
+                .filter(commit -> commit.partition.equals(partition) && (stream == null || commit.sentOn != stream))
+                .toList();
     }
 
     boolean remove(Pending commit) {

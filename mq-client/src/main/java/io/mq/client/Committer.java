@@ -7,11 +7,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends commits on the open stream, and again on the next one if the answer was lost.
+ * Sends commits on their partitions' open streams, and again on the next one if the answer was lost.
  *
  * <p>Confined to the loop.
  */
 final class Committer {
+
+    /** Where commits go. */
+    interface Streams {
+
+        /** The open stream that takes a partition's commits, or null. */
+        ConsumeCall of(TopicPartition partition);
+
+        /** Whether there is such a stream, or one will come in which the partition has the same generation. */
+        boolean takeCommitsOf(TopicPartition partition);
+    }
 
     private final ConsumerConfig config;
     private final Connection connection;
@@ -20,8 +30,7 @@ final class Committer {
     private final Runnable settled;
     private final Commits commits = new Commits();
 
-    /** The stream that is open, or null. */
-    private ConsumeCall stream;
+    private final Streams streams;
 
     private ClientLoop.Timer autoCommit = () -> {};
     private MqException closed;
@@ -32,25 +41,19 @@ final class Committer {
             Connection connection,
             ConsumerLock lock,
             Assignments assignments,
+            Streams streams,
             Runnable settled) {
         this.config = config;
         this.connection = connection;
         this.lock = lock;
         this.assignments = assignments;
+        this.streams = streams;
         this.settled = settled;
     }
 
     void start() {
         config.autoCommit()
                 .ifPresent(interval -> autoCommit = connection.loop().every(interval, this::commitProcessed));
-    }
-
-    void streamOpened(ConsumeCall call) {
-        stream = call;
-    }
-
-    void streamGone() {
-        stream = null;
     }
 
     /** @return the group's committed offset, which may be higher than the given one */
@@ -74,6 +77,7 @@ final class Committer {
     }
 
     private void send(Pending commit) {
+        ConsumeCall stream = streams.of(commit.partition);
         if (stream != null) {
             commit.sentOn = stream;
             stream.send(ConsumeCommit.newBuilder()
@@ -92,7 +96,7 @@ final class Committer {
 
     void commitProcessed(AssignedPartition partition) {
         long due = lock.get(() -> partition.processed > partition.commitAsked ? partition.processed : -1);
-        if (due >= 0 && stream != null) {
+        if (due >= 0 && streams.takeCommitsOf(partition.partition)) {
             // A failure needs nothing here: the next commit covers the same messages.
             CompletableFuture<Long> unused = commit(partition, due);
         }
@@ -115,12 +119,17 @@ final class Committer {
 
     /** The partition was assigned again, under a new generation: sends the unanswered commits again. */
     void continued(TopicPartition partition, long generation) {
-        commits.continued(partition, generation, stream).forEach(this::send);
+        commits.continued(partition, generation, streams.of(partition)).forEach(this::send);
+    }
+
+    /** The partition has a new stream in the same generation: sends the unanswered commits again. */
+    void sendAgain(TopicPartition partition) {
+        commits.notSentOn(partition, streams.of(partition)).forEach(this::send);
     }
 
     /** The partition was not assigned again: fails the commits that were sent on earlier streams. */
     void lost(TopicPartition partition) {
-        failAll(commits.removeLost(partition, stream), Errors.partitionLost(partition));
+        failAll(commits.removeLost(partition, streams.of(partition)), Errors.partitionLost(partition));
         settled.run();
     }
 
@@ -159,7 +168,6 @@ final class Committer {
     /** Sends nothing more, and fails the commits without an answer. */
     void close(MqException why) {
         closed = why;
-        stream = null;
         autoCommit.cancel();
         failAll(commits.drain(), why);
     }

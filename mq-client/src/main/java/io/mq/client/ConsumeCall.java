@@ -2,15 +2,17 @@ package io.mq.client;
 
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.mq.client.ConsumeMethod.Event;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.Credit;
+import io.mq.proto.Position;
 import io.mq.proto.Release;
 
-/** One open Consume. Confined to the loop. */
+/** One open Consume or Join. Confined to the loop. */
 final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStream.Call {
 
     /** No limit of its own: the consumer's credit bounds how much may come. */
@@ -34,17 +36,15 @@ final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStr
     }
 
     /** Makes a call without starting it. */
-    static ConsumeCall create(Connection connection, Owner owner) {
-        return new ConsumeCall(
-                connection.channel().newCall(ConsumeMethod.DESCRIPTOR, connection.streamOptions()), owner);
+    static ConsumeCall create(Connection connection, MethodDescriptor<ConsumeRequest, Event> method, Owner owner) {
+        return new ConsumeCall(connection.channel().newCall(method, connection.streamOptions()), owner);
     }
 
     /** Starts the call, which the owner must know by then: without a connection it ends before this returns. */
-    void start(ConsumeInit init, Credit credit) {
+    void start(ConsumeInit init) {
         call.start(this, new Metadata());
         call.request(EVENTS_MAX);
         call.sendMessage(ConsumeRequest.newBuilder().setInit(init).build());
-        send(credit);
     }
 
     void send(Credit credit) {
@@ -55,8 +55,21 @@ final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStr
         call.sendMessage(ConsumeRequest.newBuilder().setCommit(commit).build());
     }
 
-    void send(Release release) {
-        call.sendMessage(ConsumeRequest.newBuilder().setRelease(release).build());
+    void release(AssignedPartition partition) {
+        call.sendMessage(ConsumeRequest.newBuilder()
+                .setRelease(Release.newBuilder()
+                        .setTopic(partition.partition.topic())
+                        .setPartition(partition.partition.partition())
+                        .setGeneration(partition.generation))
+                .build());
+    }
+
+    void read(Position from) {
+        call.sendMessage(ConsumeRequest.newBuilder().setRead(from).build());
+    }
+
+    void tell(Position progress) {
+        call.sendMessage(ConsumeRequest.newBuilder().setProgress(progress).build());
     }
 
     @Override

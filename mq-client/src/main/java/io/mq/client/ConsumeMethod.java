@@ -21,6 +21,11 @@ final class ConsumeMethod {
                             MessageQueueServiceGrpc.getConsumeMethod().getRequestMarshaller(), new EventMarshaller())
                     .build();
 
+    /** {@code Join} has the same messages. */
+    static final MethodDescriptor<ConsumeRequest, Event> JOIN = MessageQueueServiceGrpc.getJoinMethod().toBuilder(
+                    DESCRIPTOR.getRequestMarshaller(), DESCRIPTOR.getResponseMarshaller())
+            .build();
+
     private ConsumeMethod() {}
 
     /**

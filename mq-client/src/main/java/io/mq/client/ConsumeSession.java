@@ -5,26 +5,26 @@ import io.mq.proto.Assigned;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
-import io.mq.proto.Credit;
-import io.mq.proto.Release;
 import io.mq.proto.Revoked;
 import io.mq.proto.StartPosition;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consumer's side of the conversation with the server, over one stream after the other.
+ * A consumer's side of the conversation with the server, over one stream after the other. Where a cluster has several
+ * leaders, that stream only says which partitions the consumer has, and {@link ConsumeLanes} bring their messages.
  *
  * <p>Confined to the loop, but for {@link #start} and {@link #renewCredit}.
  */
-final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall> {
+final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
 
-    /** After this many heartbeat intervals of silence, the server counts as lost. */
-    private static final int SILENT_INTERVALS_MAX = 2;
+    /** The home is told so long after lanes have brought messages, for all that they bring meanwhile. */
+    private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
 
     private final ConsumerConfig config;
     private final Connection connection;
@@ -33,6 +33,11 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private final TakenCredit credit;
     private final Committer committer;
     private final LastingStream<ConsumeCall> stream;
+    private final SilenceWatch silence;
+    private final ConsumeLanes lanes;
+
+    /** Partitions whose progress the home has yet to be told. */
+    private final Set<TopicPartition> untold = new HashSet<>();
 
     /** Revoked partitions, released to other consumers once their commits are answered. */
     private final Set<AssignedPartition> toRelease = new HashSet<>();
@@ -45,26 +50,24 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     /** Whether the stream began, for all partitions, where the one that is furthest behind was to go on. */
     private boolean wentOnAlone;
 
-    /** Finds out that the server has fallen silent. */
-    private ClientLoop.Timer watch = () -> {};
-
-    private Duration heartbeatInterval = Duration.ZERO;
-    private long heardNanos;
+    /** Whether messages come by lanes; once true, it stays so. */
+    private boolean hasLanes;
 
     ConsumeSession(
             ConsumerConfig config,
             Connection connection,
             ConsumerLock lock,
             Assignments assignments,
-            ReceiveBuffer buffer,
-            TakenCredit credit) {
+            ReceiveBuffer buffer) {
         this.config = config;
         this.connection = connection;
         this.assignments = assignments;
         this.buffer = buffer;
-        this.credit = credit;
-        this.committer = new Committer(config, connection, lock, assignments, this::settled);
+        this.credit = new TakenCredit(config, lock, 1);
+        this.committer = new Committer(config, connection, lock, assignments, this, this::settled);
         this.stream = new LastingStream<>(connection, this);
+        this.silence = new SilenceWatch(connection.loop(), stream);
+        this.lanes = new ConsumeLanes(config, connection, new ConsumeLanes.Parts(this, lock, assignments, buffer));
         this.consumerId = config.consumerId();
     }
 
@@ -85,25 +88,35 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     @Override
     public ConsumeCall create() {
-        return ConsumeCall.create(connection, this);
+        hasLanes |= connection.routes().spreadsReaders();
+        return ConsumeCall.create(connection, hasLanes ? ConsumeMethod.JOIN : ConsumeMethod.DESCRIPTOR, this);
     }
 
     @Override
     public void start(ConsumeCall call) {
-        Credit all = Credit.newBuilder()
-                .setMessages(config.creditMessages())
-                .setBytes(config.creditBytes())
-                .build();
-        call.start(init(), all);
-    }
-
-    private ConsumeInit init() {
-        return ConsumeInit.newBuilder()
+        ConsumeInit.Builder init = ConsumeInit.newBuilder()
                 .addAllTopics(config.topics())
                 .setConsumerGroup(config.group().orElse(""))
                 .setConsumerId(consumerId.orElse(""))
-                .setStart(startPosition())
-                .build();
+                .setStart(startPosition());
+        lanes.rejoin().ifPresent(init::setRejoin);
+        call.start(init.build());
+        if (!hasLanes) {
+            call.send(credit.begin(List.of()));
+        }
+    }
+
+    @Override
+    public ConsumeCall of(TopicPartition partition) {
+        if (hasLanes) {
+            return lanes.of(partition).map(ConsumeLane::openCall).orElse(null);
+        }
+        return stream.isOpen() ? stream.present() : null;
+    }
+
+    @Override
+    public boolean takeCommitsOf(TopicPartition partition) {
+        return hasLanes ? lanes.of(partition).isPresent() : stream.isOpen();
     }
 
     /** Where to begin. A consumer without a group has to remember by itself how far it was. */
@@ -114,6 +127,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                         .mapToLong(partition -> partition.position)
                         .min();
         wentOnAlone = lowest.isPresent();
+        if (wentOnAlone && hasLanes) {
+            // Each lane asks for its own offsets: this one is for partitions that were added meanwhile.
+            return StartFrom.earliest().toProto();
+        }
         return lowest.isPresent()
                 ? StartPosition.newBuilder().setOffset(lowest.getAsLong()).build()
                 : config.start().toProto();
@@ -124,9 +141,9 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (from != stream.present()) {
             return;
         }
-        heardNanos = System.nanoTime();
+        silence.heard();
         if (event.batches() != null) {
-            buffer.receive(event.batches());
+            buffer.receive(event.batches(), credit);
             giveCredit();
             return;
         }
@@ -143,19 +160,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     }
 
     private void opened(ConsumeReady ready) {
-        watch.cancel();
-        committer.streamOpened(stream.present());
+        silence.start(ready);
         consumerId = config.group().map(group -> ready.getConsumerId());
-        heartbeatInterval = Times.of(ready.getHeartbeatInterval());
-        if (!heartbeatInterval.isZero()) {
-            watch = connection.loop().every(heartbeatInterval, this::watchForSilence);
-        }
-    }
-
-    private void watchForSilence() {
-        long silent = System.nanoTime() - heardNanos;
-        if (silent > SILENT_INTERVALS_MAX * heartbeatInterval.toNanos()) {
-            restart("the server is silent");
+        if (hasLanes) {
+            lanes.joined(ready);
         }
     }
 
@@ -175,30 +183,67 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     /** Opens another stream, which begins at the committed offsets. */
     void restart(String why) {
+        if (hasLanes) {
+            suspend();
+        }
         stream.restart(why);
+    }
+
+    /** Asks again for batches that were dropped. */
+    void fillHoles(String why) {
+        if (hasLanes) {
+            lanes.fillHoles();
+        } else {
+            restart(why);
+        }
     }
 
     @Override
     public void interrupted() {
-        watch.cancel();
-        committer.streamGone();
+        silence.stop();
+        if (!hasLanes) {
+            suspend();
+        }
+    }
+
+    private void suspend() {
+        lanes.closeAll();
         toRelease.clear();
         assignments.suspend();
+    }
+
+    /** A lane has brought messages: the home shows how far each member is. */
+    void progressed(TopicPartition partition) {
+        if (config.group().isPresent() && untold.add(partition) && untold.size() == 1) {
+            ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::tellProgress);
+        }
+    }
+
+    private void tellProgress() {
+        if (stream.isOpen()) {
+            untold.forEach(name ->
+                    assignments.reading(name).map(AssignedPartition::toPosition).ifPresent(stream.present()::tell));
+        }
+        untold.clear();
     }
 
     // ---- what the server says
 
     private void assigned(Assigned assigned) {
         TopicPartition partition = new TopicPartition(assigned.getTopic(), assigned.getPartition());
+        if (hasLanes) {
+            lanes.assigned(partition, assigned);
+            return;
+        }
         long generation = assigned.getGeneration();
         if (wentOnAlone
                 && assigned.getOffset() > 0
                 && assignments.find(partition).isEmpty()) {
-            assignments.assign(partition, generation, 0);
+            assignments.assign(partition, generation, 0, credit);
             restart("a partition was added while there was no stream, and is to be read from its oldest message");
             return;
         }
-        if (assignments.assign(partition, generation, assigned.getOffset())) {
+        if (assignments.assign(partition, generation, assigned.getOffset(), credit)) {
             committer.continued(partition, generation);
             return;
         }
@@ -213,13 +258,20 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     }
 
     private void revoked(Revoked revoked) {
-        assignments.revoke(new TopicPartition(revoked.getTopic(), revoked.getPartition()), revoked.getGeneration());
+        TopicPartition partition = new TopicPartition(revoked.getTopic(), revoked.getPartition());
+        lanes.stop(partition);
+        assignments.revoke(partition, revoked.getGeneration());
         giveCredit();
     }
 
     private void heartbeat() {
+        lanes.suspendUnconfirmed();
         for (AssignedPartition lost : assignments.giveUpSuspended()) {
+            lanes.forget(lost.partition);
             committer.lost(lost.partition);
+        }
+        if (!hasLanes && connection.routes().spreadsReaders()) {
+            restart("the leaders of the partitions serve them");
         }
     }
 
@@ -228,7 +280,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     /** Releases a revoked partition once its commits are answered: the application has finished with it. */
     void release(AssignedPartition partition) {
         assignments.forget(partition);
-        if (stream.isOpen()) {
+        if (hasLanes || stream.isOpen()) {
             toRelease.add(partition);
             settled();
         }
@@ -236,18 +288,14 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     /** A commit was answered or given up: partitions to release, or the end of the session, may have waited for it. */
     private void settled() {
-        toRelease.removeIf(partition -> {
-            boolean isDue = stream.isOpen() && !committer.hasPending(partition);
-            if (isDue) {
-                stream.present()
-                        .send(Release.newBuilder()
-                                .setTopic(partition.partition.topic())
-                                .setPartition(partition.partition.partition())
-                                .setGeneration(partition.generation)
-                                .build());
+        for (AssignedPartition partition : List.copyOf(toRelease)) {
+            if (!committer.hasPending(partition) && toRelease.remove(partition)) {
+                lanes.forget(partition.partition);
+                if (stream.isOpen()) {
+                    stream.present().release(partition);
+                }
             }
-            return isDue;
-        });
+        }
         if (ending != null && committer.isIdle()) {
             ending.complete(null);
         }
@@ -260,13 +308,15 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
      * thread.
      */
     void renewCredit() {
-        if (credit.isDue()) {
+        if (credit.isDue() || lanes.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
         }
     }
 
     private void giveCredit() {
-        if (stream.isOpen()) {
+        if (hasLanes) {
+            lanes.giveCredit();
+        } else if (stream.isOpen()) {
             credit.poll().ifPresent(stream.present()::send);
         }
     }
@@ -284,7 +334,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (stream.isClosed()) {
             return;
         }
-        watch.cancel();
+        silence.stop();
+        lanes.closeAll();
         committer.close(why);
         if (ending != null) {
             ending.complete(null);

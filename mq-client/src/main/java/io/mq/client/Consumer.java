@@ -59,11 +59,10 @@ public final class Consumer implements AutoCloseable {
         this.config = config;
         this.connection = connection;
         ReadyLine line = new ReadyLine();
-        TakenCredit credit = new TakenCredit(config, lock);
-        this.assignments = new Assignments(config, lock, line, credit);
-        this.buffer = new ReceiveBuffer(config, lock, assignments, line, credit);
+        this.assignments = new Assignments(config, lock, line);
+        this.buffer = new ReceiveBuffer(lock, assignments, line);
         this.turns = new ListenerTurns(lock, assignments, line);
-        this.session = new ConsumeSession(config, connection, lock, assignments, buffer, credit);
+        this.session = new ConsumeSession(config, connection, lock, assignments, buffer);
         this.events = new ConsumerEvents(config, connection, assignments, session);
         this.onClose = onClose;
     }
@@ -166,7 +165,7 @@ public final class Consumer implements AutoCloseable {
                 batch = left == 0 ? null : buffer.take(left);
             }
         } catch (MqException e) {
-            connection.loop().execute(() -> session.restart("received damaged bytes"));
+            connection.loop().execute(() -> session.fillHoles("received damaged bytes"));
             if (batches.isEmpty()) {
                 throw e;
             }
@@ -281,7 +280,7 @@ public final class Consumer implements AutoCloseable {
     /** Goes on where it was paused. */
     public void resume(TopicPartition partition) {
         if (assignments.setPaused(partition, false)) {
-            connection.loop().execute(() -> session.restart("what was dropped while paused is to come again"));
+            connection.loop().execute(() -> session.fillHoles("what was dropped while paused is to come again"));
         }
     }
 

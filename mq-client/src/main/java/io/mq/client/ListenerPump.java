@@ -102,7 +102,7 @@ final class ListenerPump {
             batch = stopped ? null : buffer.take(partition, MESSAGES_AT_A_TIME);
         } catch (MqException e) {
             LOG.log(Level.WARNING, "What was received of {0} is damaged; it is asked for again", partition.partition);
-            connection.loop().execute(() -> session.restart("received damaged bytes"));
+            connection.loop().execute(() -> session.fillHoles("received damaged bytes"));
         }
         if (batch == null) {
             finished(partition);

@@ -15,24 +15,20 @@ final class ReceiveBuffer {
 
     private static final Logger LOG = System.getLogger(ReceiveBuffer.class.getName());
 
-    private final ConsumerConfig config;
     private final ConsumerLock lock;
     private final Assignments assignments;
     private final ReadyLine line;
-    private final TakenCredit credit;
 
-    ReceiveBuffer(
-            ConsumerConfig config, ConsumerLock lock, Assignments assignments, ReadyLine line, TakenCredit credit) {
-        this.config = config;
+    ReceiveBuffer(ConsumerLock lock, Assignments assignments, ReadyLine line) {
         this.lock = lock;
         this.assignments = assignments;
         this.line = line;
-        this.credit = credit;
     }
 
     // ---- in
 
-    void receive(ReceivedBatches batches) {
+    /** @param credit of the stream that has brought them */
+    void receive(ReceivedBatches batches, TakenCredit credit) {
         lock.change(() -> {
             AssignedPartition present = assignments.assigned(batches.partition());
             if (present == null || present.revoked || present.generation != batches.generation()) {
@@ -63,7 +59,7 @@ final class ReceiveBuffer {
     /** A paused partition may not take all the credit from the others. */
     private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
         boolean isTooMuch = partition.hasHole
-                || partition.paused && partition.receivedBytes + batches.bytes() > config.creditBytes() / 4;
+                || (partition.paused && partition.receivedBytes + batches.bytes() > partition.credit.windowBytes() / 4);
         partition.hasHole = isTooMuch;
         return isTooMuch;
     }
@@ -120,7 +116,7 @@ final class ReceiveBuffer {
             }
             RecordBatch received = partition.received.remove();
             partition.receivedBytes -= received.sizeInBytes();
-            credit.take(received);
+            partition.credit.take(received);
             // Batches that end below the position were handed out before the stream broke.
             if (received.nextOffset() > partition.position) {
                 return new Next(null, received, partition.position);
@@ -136,7 +132,7 @@ final class ReceiveBuffer {
         } catch (MqException e) {
             // What comes behind it must not be handed out before it.
             lock.run(() -> {
-                credit.takeInVain(partition);
+                partition.credit.takeInVain(partition);
                 partition.hasHole = true;
             });
             throw e;

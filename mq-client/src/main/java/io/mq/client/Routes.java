@@ -3,13 +3,10 @@ package io.mq.client;
 import io.grpc.ManagedChannel;
 import io.mq.batch.Partitioner;
 import io.mq.proto.Leader;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -30,8 +27,6 @@ final class Routes {
 
     /** By the consumers' group, or by their first topic. */
     private final Map<String, Route> homes = new HashMap<>();
-
-    private final Partitioner partitioner = new Partitioner();
 
     /** The latest that a server has said of the leaders; null before the first. */
     private Leader latest;
@@ -84,12 +79,12 @@ final class Routes {
 
     /** The shard whose leader serves them: see {@link Leader#getSpreadsReaders}. */
     private int homeOf(String name) {
-        boolean isSpread = latest != null && latest.getSpreadsReaders();
-        return isSpread ? partitioner.choose(Optional.of(utf8(name)), 1 + latest.getOthersCount()) : 0;
+        return spreadsReaders() ? Partitioner.homeOf(name, 1 + latest.getOthersCount()) : 0;
     }
 
-    private static ByteBuffer utf8(String name) {
-        return ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8));
+    /** Whether consumers are to read at the leaders of their partitions. */
+    boolean spreadsReaders() {
+        return latest != null && latest.getSpreadsReaders();
     }
 
     void learn(Leader leader) {

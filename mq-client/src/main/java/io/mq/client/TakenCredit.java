@@ -2,22 +2,26 @@ package io.mq.client;
 
 import io.mq.batch.RecordBatch;
 import io.mq.proto.Credit;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts the messages and bytes that were taken since the server was last given credit.
+ * Counts the messages and bytes that were taken since one stream was last given credit.
  *
  * <p>Guarded by the {@link ConsumerLock}; what asks for the credit takes the lock itself.
  */
 final class TakenCredit {
 
-    private final ConsumerConfig config;
+    private final long windowMessages;
+    private final long windowBytes;
     private final ConsumerLock lock;
     private long messages;
     private long bytes;
 
-    TakenCredit(ConsumerConfig config, ConsumerLock lock) {
-        this.config = config;
+    /** @param streams how many share the consumer's credit */
+    TakenCredit(ConsumerConfig config, ConsumerLock lock, int streams) {
+        this.windowMessages = Math.max(1, config.creditMessages() / streams);
+        this.windowBytes = Math.max(1, config.creditBytes() / streams);
         this.lock = lock;
     }
 
@@ -34,33 +38,49 @@ final class TakenCredit {
 
     /** Counts, and drops, what was received of a partition and not handed out. */
     void takeInVain(AssignedPartition partition) {
-        messages += partition.received.stream().mapToLong(RecordBatch::count).sum();
+        messages += partition.receivedMessages();
         bytes += partition.receivedBytes;
         partition.dropReceived();
         partition.current = null;
     }
 
-    /** A new stream begins with all the credit. */
-    void reset() {
-        messages = 0;
-        bytes = 0;
+    long windowBytes() {
+        return windowBytes;
+    }
+
+    /** The credit of a new stream: all of it, less what these partitions still have from the stream before. */
+    Credit begin(List<AssignedPartition> partitions) {
+        return lock.get(() -> {
+            messages = windowMessages
+                    - partitions.stream()
+                            .mapToLong(AssignedPartition::receivedMessages)
+                            .sum();
+            bytes = windowBytes
+                    - partitions.stream()
+                            .mapToLong(partition -> partition.receivedBytes)
+                            .sum();
+            return give();
+        });
     }
 
     /** Whether more than half of the credit was used, which is worth a message to the server. */
     boolean isDue() {
-        return lock.get(() -> bytes > config.creditBytes() / 2 || messages > config.creditMessages() / 2);
+        return lock.get(() -> bytes > windowBytes / 2 || messages > windowMessages / 2);
     }
 
     /** The credit to give now, which is then no longer due. */
     Optional<Credit> poll() {
-        return lock.get(() -> {
-            if (!isDue()) {
-                return Optional.empty();
-            }
-            Credit credit =
-                    Credit.newBuilder().setMessages(messages).setBytes(bytes).build();
-            reset();
-            return Optional.of(credit);
-        });
+        return lock.get(() -> isDue() ? Optional.of(give()) : Optional.empty());
+    }
+
+    /** A count below zero stays: a batch was larger than the credit. */
+    private Credit give() {
+        Credit credit = Credit.newBuilder()
+                .setMessages(Math.max(0, messages))
+                .setBytes(Math.max(0, bytes))
+                .build();
+        messages -= credit.getMessages();
+        bytes -= credit.getBytes();
+        return credit;
     }
 }

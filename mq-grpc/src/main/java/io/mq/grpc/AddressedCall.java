@@ -81,7 +81,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     }
 
     private void startWhereItBelongs(RequestAddress address, InputStream first) {
-        call = forwarding.start(method, caller, headers, broker.home(address.home()), first);
+        call = forwarding.start(method, caller, headers, address.server(broker), first);
         if (isHalfClosed) {
             call.onHalfClose();
         }

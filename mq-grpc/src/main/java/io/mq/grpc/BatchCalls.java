@@ -20,6 +20,7 @@ final class BatchCalls {
 
     private final Broker broker;
     private final SignedCalls calls;
+    private final Homes homes;
     private final Answers answers;
     private final EventLoops loops;
     private final InFlightBytes inFlight;
@@ -31,12 +32,14 @@ final class BatchCalls {
     BatchCalls(
             Broker broker,
             SignedCalls calls,
+            Homes homes,
             Answers answers,
             EventLoops loops,
             long inFlightBytesMax,
             ConsumeConfig consumeConfig) {
         this.broker = broker;
         this.calls = calls;
+        this.homes = homes;
         this.answers = answers;
         this.loops = loops;
         this.inFlight = new InFlightBytes(inFlightBytesMax);
@@ -72,6 +75,7 @@ final class BatchCalls {
     private StreamObserver<ConsumeRequest> consume(StreamObserver<RawAnswer> caller) {
         ConsumeStream opened = new ConsumeStream(
                 calls.ofCurrentCall(),
+                homes,
                 (ServerCallStreamObserver<RawAnswer>) caller,
                 consumeConfig,
                 sendBudget,

@@ -66,6 +66,7 @@ final class CallNeeds {
                 "PublishStream",
                 "Subscribe",
                 "Consume",
+                "Join",
                 "Fetch",
                 "Peek",
                 "CommitOffset",

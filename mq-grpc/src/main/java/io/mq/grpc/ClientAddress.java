@@ -14,14 +14,15 @@ import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells Subscribe and Consume calls where their client is connected from; other calls have no use for it and pay nothing. */
+/** Tells the calls of consumers where their client is connected from; other calls have no use for it and pay nothing. */
 final class ClientAddress implements ServerInterceptor {
 
     private static final Context.Key<String> ADDRESS = Context.key("client-address");
 
     private static final Set<String> SUBSCRIBING = Set.of(
             MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName());
+            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getJoinMethod().getFullMethodName());
 
     /** The client of the call on this thread, as {@code host:port}; empty where it has no network address. */
     static String ofCurrentCall() {

@@ -1,7 +1,9 @@
 package io.mq.grpc;
 
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What all Consume calls have in common.
@@ -19,4 +21,13 @@ record ConsumeConfig(Duration heartbeatInterval, Duration releaseTimeout, Schedu
 
     /** What all consumers together may have waiting in pieces above the smallest. */
     static final long SEND_BYTES = 32 << 20;
+
+    Future<?> everyHeartbeat(Runnable task) {
+        return scheduler.scheduleWithFixedDelay(
+                task, heartbeatInterval.toNanos(), heartbeatInterval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    Future<?> afterReleaseTimeout(Runnable task) {
+        return scheduler.schedule(task, releaseTimeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
 }

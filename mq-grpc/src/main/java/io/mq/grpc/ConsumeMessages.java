@@ -1,12 +1,16 @@
 package io.mq.grpc;
 
 import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.DeliveryAttempts;
+import io.mq.core.delivery.Duty;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Tenure;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.session.Session;
 import io.mq.proto.AckMode;
 import io.mq.proto.Assigned;
 import io.mq.proto.Batches;
@@ -15,6 +19,7 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Heartbeat;
+import io.mq.proto.OffsetRange;
 import io.mq.proto.PartitionEnd;
 import io.mq.proto.Revoked;
 import java.nio.ByteBuffer;
@@ -34,7 +39,7 @@ final class ConsumeMessages {
      *
      * @throws BrokerException {@link Reason#INVALID_FIELD}
      */
-    static List<SubscribeRequest> requests(ConsumeInit init, String consumerId, String client) {
+    static List<SubscribeRequest> requests(ConsumeInit init, String client) {
         require(!init.getTopicsList().isEmpty(), "topics", "must name at least one topic");
         require(
                 new HashSet<>(init.getTopicsList()).size() == init.getTopicsCount(),
@@ -48,22 +53,43 @@ final class ConsumeMessages {
         String home = RequestAddress.of(init).home();
         return init.getTopicsList().stream()
                 .map(topic -> new SubscribeRequest(
-                        topic, init.getConsumerGroup(), consumerId, client, OptionalInt.empty(), start, home))
+                        topic,
+                        init.getConsumerGroup(),
+                        init.getConsumerId(),
+                        client,
+                        OptionalInt.empty(),
+                        start,
+                        home,
+                        Duty.WHOLE))
                 .toList();
     }
 
-    private static void require(boolean condition, String field, String text) {
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    static void require(boolean condition, String field, String text) {
         if (!condition) {
-            throw BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
+            throw invalid(field, text);
         }
     }
 
-    static RawAnswer ready(String consumerId, Duration heartbeatInterval) {
-        return RawAnswer.of(ConsumeResponse.newBuilder()
+    static BrokerException invalid(String field, String text) {
+        return BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
+    }
+
+    /** The same request, in which a member of a group has a name. */
+    static ConsumeInit named(ConsumeInit init, Session session) {
+        return init.getConsumerId().isEmpty() && !init.getConsumerGroup().isEmpty()
+                ? init.toBuilder().setConsumerId(session.newConsumerId()).build()
+                : init;
+    }
+
+    /** @param shards that the topics lie in; 0 where the consumer has no use for it */
+    static ConsumeResponse ready(String consumerId, Duration heartbeatInterval, int shards) {
+        return ConsumeResponse.newBuilder()
                 .setReady(ConsumeReady.newBuilder()
                         .setConsumerId(consumerId)
-                        .setHeartbeatInterval(Times.toProto(heartbeatInterval)))
-                .build());
+                        .setHeartbeatInterval(Times.toProto(heartbeatInterval))
+                        .setShards(shards))
+                .build();
     }
 
     static RawAnswer batches(PartitionSlice slice) {
@@ -76,23 +102,26 @@ final class ConsumeMessages {
         });
     }
 
-    static RawAnswer assigned(Topic topic, PartitionId partition, long generation, long offset) {
-        return RawAnswer.of(ConsumeResponse.newBuilder()
-                .setAssigned(Assigned.newBuilder()
-                        .setTopic(topic.name())
-                        .setPartition(partition.partition())
-                        .setGeneration(generation)
-                        .setOffset(offset))
-                .build());
+    static ConsumeResponse assigned(Tenure tenure, List<DeliveryAttempts.Run> sentBefore) {
+        int partition = tenure.partition().partition();
+        Assigned.Builder assigned = Assigned.newBuilder()
+                .setTopic(tenure.topic().name())
+                .setPartition(partition)
+                .setGeneration(tenure.generation())
+                .setOffset(tenure.position())
+                .setShard(tenure.topic().shardOf(partition));
+        sentBefore.forEach(run -> assigned.addSentBefore(
+                OffsetRange.newBuilder().setStartOffset(run.from()).setEndOffset(run.to())));
+        return ConsumeResponse.newBuilder().setAssigned(assigned).build();
     }
 
-    static RawAnswer revoked(Topic topic, PartitionId partition, long generation) {
-        return RawAnswer.of(ConsumeResponse.newBuilder()
+    static ConsumeResponse revoked(Topic topic, PartitionId partition, long generation) {
+        return ConsumeResponse.newBuilder()
                 .setRevoked(Revoked.newBuilder()
                         .setTopic(topic.name())
                         .setPartition(partition.partition())
                         .setGeneration(generation))
-                .build());
+                .build();
     }
 
     static RawAnswer committed(ConsumeCommit commit, Committed committed, Throwable failure) {

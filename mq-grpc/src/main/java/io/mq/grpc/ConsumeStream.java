@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import static io.mq.grpc.ConsumeMessages.invalid;
+
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -7,8 +9,8 @@ import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
+import io.mq.core.delivery.Tenure;
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
@@ -16,14 +18,15 @@ import io.mq.grpc.OwnedPartitions.Key;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
+import io.mq.proto.Position;
 import io.mq.proto.Release;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * An open Consume call: a subscription for each topic, which share the call, its credit and what it owns. Sends while
@@ -37,13 +40,14 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
     private static final int ANSWERS_MAX = 1000;
 
     private final Session session;
+    private final Homes homes;
     private final ServerCallStreamObserver<RawAnswer> call;
     private final ConsumeConfig config;
     private final String client;
     private final Outlet outlet;
     private final Optional<Executor> socket;
     private final FrameSize frameSize;
-    private final LargeMessages large;
+    private final LargeMessages large = new LargeMessages();
     private final ConsumerPace pace;
 
     /** Guarded by {@code this}, with all that follows. By topic. */
@@ -52,11 +56,14 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
     private final ConsumerCredit credit = new ConsumerCredit();
     private final OwnedPartitions owned = new OwnedPartitions();
     private String group = "";
-    private boolean isInitialised;
+
+    /** Null before the first request. */
+    private Supply supply;
+
     private boolean hasEnded;
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** Commits that have no answer yet, and answers sent since the socket last took everything. */
+    /** Requests that have no answer yet, and answers sent since the socket last took everything. */
     private int answersDue;
 
     private boolean isReading;
@@ -67,6 +74,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
      */
     ConsumeStream(
             Session session,
+            Homes homes,
             ServerCallStreamObserver<RawAnswer> call,
             ConsumeConfig config,
             SendBudget budget,
@@ -74,13 +82,13 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
             Outlet outlet,
             Optional<Executor> socket) {
         this.session = session.lasting(this::fail);
+        this.homes = homes;
         this.call = call;
         this.config = config;
         this.client = client;
         this.outlet = outlet;
         this.socket = socket;
         this.frameSize = new FrameSize(budget);
-        this.large = new LargeMessages(session.stuckReaders(), client);
         this.pace = new ConsumerPace(this.session, config.scheduler(), this::resume);
     }
 
@@ -132,43 +140,48 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
     }
 
     private void handle(ConsumeRequest request) {
-        if (!isInitialised && !request.hasInit()) {
+        if (supply == null && !request.hasInit()) {
             throw invalid("init", "must be the first request of a stream");
         }
         switch (request.getRequestCase()) {
-            case INIT -> subscribe(request.getInit());
+            case INIT -> subscribe(ConsumeMessages.named(request.getInit(), session));
             case CREDIT -> {
                 credit.add(request.getCredit());
                 resume();
             }
             case COMMIT -> commit(request.getCommit());
             case RELEASE -> release(request.getRelease());
-            case REQUEST_NOT_SET -> throw invalid("request", "must be one of init, credit, commit and release");
+            case READ -> read(request.getRead());
+            case PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+                throw invalid("request", "must be one of init, credit, commit, read and release");
         }
-    }
-
-    private static BrokerException invalid(String field, String text) {
-        return BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
     }
 
     private void subscribe(ConsumeInit init) {
-        if (isInitialised) {
+        if (supply != null) {
             throw invalid("init", "came twice; open another stream for other topics");
         }
-        isInitialised = true;
         group = init.getConsumerGroup();
-        String consumerId =
-                init.getConsumerId().isEmpty() && !group.isEmpty() ? session.newConsumerId() : init.getConsumerId();
-        for (SubscribeRequest request : ConsumeMessages.requests(init, consumerId, client)) {
-            subscriptions.put(request.topic(), session.subscribe(request, new TopicSubscriber()));
+        supply = homes.supply(session, init, client);
+        for (SubscribeRequest request : ConsumeMessages.requests(init, client)) {
+            subscriptions.put(request.topic(), supply.subscribe(request, new TopicSubscriber()));
         }
-        call.onNext(ConsumeMessages.ready(consumerId, config.heartbeatInterval()));
-        heartbeats = config.scheduler()
-                .scheduleWithFixedDelay(
-                        this::sendHeartbeat,
-                        config.heartbeatInterval().toNanos(),
-                        config.heartbeatInterval().toNanos(),
-                        TimeUnit.NANOSECONDS);
+        supply.begin(() -> ready(init.getConsumerId()));
+    }
+
+    private synchronized void ready(String consumerId) {
+        if (!hasEnded) {
+            call.onNext(RawAnswer.of(ConsumeMessages.ready(consumerId, config.heartbeatInterval(), 0)));
+            heartbeats = config.everyHeartbeat(this::sendHeartbeat);
+        }
+    }
+
+    private void read(Position from) {
+        if (!(supply instanceof ShardSupply shard)) {
+            throw invalid("read", "belongs to the stream of a shard, and this one was opened without init.shard");
+        }
+        answersDue++;
+        shard.read(from);
     }
 
     private synchronized void sendHeartbeat() {
@@ -187,14 +200,12 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
             if (group.isEmpty()) {
                 throw invalid("commit", "belongs to a consumer_group, and this stream was opened without one");
             }
-            owned.requireSent(commit);
-            committed = session.commit(
-                    group,
-                    commit.getTopic(),
-                    commit.getPartition(),
-                    commit.getOffset(),
-                    commit.getMetadata(),
-                    commit.getGeneration());
+            // The stream of a shard also takes commits of what its consumer was sent by an earlier one.
+            if (!(supply instanceof ShardSupply)
+                    || owned.has(new Key(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
+                owned.requireSent(commit);
+            }
+            committed = supply.commit(commit);
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
@@ -206,6 +217,10 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
             return;
         }
         call.onNext(ConsumeMessages.committed(commit, committed, failure));
+        answered();
+    }
+
+    private synchronized void answered() {
         if (call.isReady()) {
             answersDue = Math.max(0, answersDue - 1);
         }
@@ -213,6 +228,11 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
     }
 
     private void release(Release release) {
+        if (supply instanceof ShardSupply shard) {
+            answersDue++;
+            shard.release(release, this::answered);
+            return;
+        }
         owned.release(new Key(release.getTopic(), release.getPartition()), release.getGeneration())
                 .run();
     }
@@ -269,7 +289,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
                 }
                 PartitionSlice.Taken taken = slice.whole();
                 credit.take(slice.records(), taken.bytes());
-                owned.sent(key(slice.topic(), slice.partition()), taken.nextOffset());
+                owned.sent(Key.of(slice.topic(), slice.partition()), taken.nextOffset());
                 large.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
                 outlet.send(bytes, () -> call.onNext(ConsumeMessages.batches(slice)));
                 frameSize.sent(bytes, call.isReady());
@@ -279,11 +299,14 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
         }
 
         @Override
-        public void assigned(Topic topic, PartitionId partition, long generation, long offset) {
+        public void assigned(Tenure tenure) {
             synchronized (ConsumeStream.this) {
-                owned.assigned(key(topic, partition), generation, offset);
+                owned.assigned(Key.of(tenure.topic(), tenure.partition()), tenure.generation(), tenure.position());
                 if (!hasEnded) {
-                    call.onNext(ConsumeMessages.assigned(topic, partition, generation, offset));
+                    call.onNext(RawAnswer.of(ConsumeMessages.assigned(tenure, List.of())));
+                }
+                if (supply instanceof ShardSupply) {
+                    answered();
                 }
             }
         }
@@ -291,30 +314,20 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
         @Override
         public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
             synchronized (ConsumeStream.this) {
-                if (hasEnded) {
+                Key key = Key.of(topic, partition);
+                if (hasEnded || supply instanceof ShardSupply) {
+                    owned.forget(key);
                     onReleased.run();
                     return;
                 }
-                Key key = key(topic, partition);
-                owned.revoked(
-                        key,
-                        onReleased,
-                        config.scheduler()
-                                .schedule(
-                                        () -> releaseLate(key, generation),
-                                        config.releaseTimeout().toNanos(),
-                                        TimeUnit.NANOSECONDS));
-                call.onNext(ConsumeMessages.revoked(topic, partition, generation));
+                owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> releaseLate(key, generation)));
+                call.onNext(RawAnswer.of(ConsumeMessages.revoked(topic, partition, generation)));
             }
         }
 
         @Override
         public void end(BrokerException reason) {
             fail(reason);
-        }
-
-        private static Key key(Topic topic, PartitionId partition) {
-            return new Key(topic.name(), partition.partition());
         }
     }
 
@@ -336,7 +349,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
         outlet.end();
         if (!hasEnded) {
             if (!outlet.isReset()) {
-                large.cancelled(group);
+                large.cancelled().ifPresent(last -> supply.leftAfter(last));
             }
             ended();
         }

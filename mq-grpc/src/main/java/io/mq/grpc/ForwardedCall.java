@@ -273,13 +273,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         void start() {
             Metadata copy = new Metadata();
             copy.merge(headers);
-            session.passedOn().ifPresent(who -> {
-                copy.discardAll(SignedCalls.AUTHORIZATION);
-                copy.discardAll(SignedCalls.CALLER);
-                copy.put(SignedCalls.CALLER, who);
-            });
-            copy.put(Forwarding.FORWARDED_BY, forwarding.nodeId());
-            ClientAddress.ofCall(context).ifPresent(client -> copy.put(Forwarding.FORWARDED_FOR, client));
+            forwarding.sign(copy, session, ClientAddress.ofCall(context));
             call.start(this, copy);
             answers.flow();
         }

@@ -15,6 +15,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.session.Session;
 import io.mq.core.tls.NodeDialing;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
@@ -203,6 +204,17 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
                 .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
                 .disableRetry()
                 .build();
+    }
+
+    /** Has the headers of a call to another node say whose it is. */
+    void sign(Metadata headers, Session session, Optional<String> client) {
+        session.passedOn().ifPresent(who -> {
+            headers.discardAll(SignedCalls.AUTHORIZATION);
+            headers.discardAll(SignedCalls.CALLER);
+            headers.put(SignedCalls.CALLER, who);
+        });
+        headers.put(FORWARDED_BY, nodeId);
+        client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
     }
 
     String nodeId() {

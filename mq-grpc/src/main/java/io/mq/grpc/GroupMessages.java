@@ -3,6 +3,7 @@ package io.mq.grpc;
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.delivery.MemberDescription;
+import io.mq.proto.AckMode;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.FetchOffsetsResponse;
 import io.mq.proto.GroupMember;
@@ -17,7 +18,9 @@ final class GroupMessages {
         DescribeConsumerGroupResponse.Builder answer = DescribeConsumerGroupResponse.newBuilder()
                 .setConsumerGroup(group.group())
                 .setLag(group.lag())
-                .addAllProblems(group.problems());
+                .addAllProblems(group.problems())
+                .setAckMode(AckMode.valueOf(group.kind().name()));
+        group.createdAt().map(Times::toProto).ifPresent(answer::setCreatedAt);
         group.members().forEach(member -> answer.addMembers(toProto(member)));
         group.partitions().forEach(partition -> answer.addPartitions(toProto(partition)));
         return answer.build();

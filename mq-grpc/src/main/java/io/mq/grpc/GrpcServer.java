@@ -57,6 +57,7 @@ public final class GrpcServer implements Closeable {
     private final BatchCalls batches;
     private final LastingCalls lasting;
     private final Forwarding forwarding;
+    private final Homes homes;
     private final Duration shutdownGrace;
 
     private GrpcServer(
@@ -68,6 +69,7 @@ public final class GrpcServer implements Closeable {
             BatchCalls batches,
             LastingCalls lasting,
             Forwarding forwarding,
+            Homes homes,
             Duration shutdownGrace) {
         this.broker = broker;
         this.server = server;
@@ -77,6 +79,7 @@ public final class GrpcServer implements Closeable {
         this.batches = batches;
         this.lasting = lasting;
         this.forwarding = forwarding;
+        this.homes = homes;
         this.shutdownGrace = shutdownGrace;
     }
 
@@ -88,24 +91,21 @@ public final class GrpcServer implements Closeable {
         Answers answers = new Answers(loops, queries, broker::caughtUp);
         CallNeeds needs = new CallNeeds(config.isReflectionOpen());
         SignedCalls calls = new SignedCalls(sessions, needs, loops);
-        BatchCalls batches = new BatchCalls(
-                broker,
-                calls,
-                answers,
-                loops,
-                config.inFlightBytesMax() / 2,
-                new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries));
+        Forwarding forwarding = new Forwarding(broker, calls, loops, config, tls.dialing());
+        ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
+        Homes homes = new Homes(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
+        BatchCalls batches =
+                new BatchCalls(broker, calls, homes, answers, loops, config.inFlightBytesMax() / 2, consumeConfig);
         AdminService admin = new AdminService(
                 broker, InstantSource.system(), answers, new LeaderWatches(broker, loops, queries), calls);
         LastingCalls lasting = new LastingCalls(loops, calls);
         InboundBudget inbound = new InboundBudget(config.inFlightBytesMax(), loops);
         SendRoom sendRoom = new SendRoom(config.inFlightBytesMax(), System::nanoTime);
         Outlets outlets = new Outlets(sendRoom);
-        Forwarding forwarding = new Forwarding(broker, calls, loops, config, tls.dialing());
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
-            ServerServiceDefinition queue =
-                    ReadRequests.of(batches.in(new MessageQueueService(answers, loops, calls, queries).bindService()));
+            ServerServiceDefinition queue = ReadRequests.of(
+                    batches.in(new MessageQueueService(answers, loops, calls, homes, queries).bindService()));
             Server server = builder(config, loops, outlets)
                     .protocolNegotiator(ConnectionStart.of(tls.server()))
                     .addServices(localServices(admin, health, lasting))
@@ -127,7 +127,16 @@ public final class GrpcServer implements Closeable {
                     LOST_SESSIONS_INTERVAL.toMillis(),
                     TimeUnit.MILLISECONDS);
             return new GrpcServer(
-                    broker, server, loops, queries, health, batches, lasting, forwarding, config.shutdownGrace());
+                    broker,
+                    server,
+                    loops,
+                    queries,
+                    health,
+                    batches,
+                    lasting,
+                    forwarding,
+                    homes,
+                    config.shutdownGrace());
         } catch (IOException e) {
             stop(queries, loops);
             throw new StartupException(
@@ -226,6 +235,7 @@ public final class GrpcServer implements Closeable {
         } catch (ExecutionException | TimeoutException e) {
             LOG.log(Level.WARNING, "Some subscriptions have not ended in time", e);
         }
+        homes.close();
         forwarding.close();
         stop(queries, loops);
     }

@@ -2,7 +2,9 @@ package io.mq.grpc;
 
 import io.mq.core.broker.StuckReaders;
 import io.mq.core.broker.StuckReaders.Reader;
+import io.mq.proto.LargeMessage;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The large messages that a call has sent, to notice a client that takes none of their size. gRPC's clients take up to 4 MiB
@@ -24,9 +26,6 @@ final class LargeMessages {
                     + " grpc.max_receive_message_length (Python, C++, Node), maxInboundMessageSize (Java),"
                     + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or move on with Seek";
 
-    private final StuckReaders stuck;
-    private final String client;
-
     /** The one that the client may have refused; null while there is none. */
     private Sent suspect;
 
@@ -39,12 +38,6 @@ final class LargeMessages {
     private long takenNanos;
 
     private record Sent(String topic, int partition, long offset, int bytes) {}
-
-    /** @param client the address of the client, as {@code host:port} */
-    LargeMessages(StuckReaders stuck, String client) {
-        this.stuck = stuck;
-        this.client = client;
-    }
 
     /**
      * To be called before the message is given to gRPC.
@@ -78,24 +71,34 @@ final class LargeMessages {
         }
     }
 
+    /** The client has ended the call: answers the message that may have been the cause. */
+    synchronized Optional<LargeMessage> cancelled() {
+        return Optional.ofNullable(suspect)
+                .map(sent -> LargeMessage.newBuilder()
+                        .setTopic(sent.topic)
+                        .setPartition(sent.partition)
+                        .setOffset(sent.offset)
+                        .setBytes(sent.bytes)
+                        .setTaken(isTaken && System.nanoTime() - takenNanos >= SOON.toNanos())
+                        .build());
+    }
+
     /**
-     * The client has ended the call.
+     * Notes at a reader's home what {@link #cancelled} has answered.
      *
      * @param group of the reader; empty for one without
+     * @param client its address, as {@code host:port}
      */
-    synchronized void cancelled(String group) {
-        if (suspect == null) {
-            return;
-        }
+    static void report(LargeMessage last, StuckReaders stuck, String group, String client) {
         Reader reader = new Reader(
                 group,
                 group.isEmpty() ? client.substring(0, Math.max(0, client.lastIndexOf(':'))) : "",
-                suspect.topic,
-                suspect.partition);
-        if (!isTaken || System.nanoTime() - takenNanos < SOON.toNanos()) {
-            stuck.ended(reader, suspect.offset, suspect.bytes, ADVICE);
-        } else {
+                last.getTopic(),
+                last.getPartition());
+        if (last.getTaken()) {
             stuck.passed(reader);
+        } else {
+            stuck.ended(reader, last.getOffset(), last.getBytes(), ADVICE);
         }
     }
 }

@@ -11,6 +11,9 @@ import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.CommitOffsetResponse;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.CreateTopicResponse;
 import io.mq.proto.DeleteConsumerGroupRequest;
@@ -50,11 +53,14 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     private final Answers answers;
     private final EventLoops loops;
     private final SignedCalls calls;
+    private final Homes homes;
     private final ScheduledExecutorService timer;
 
-    MessageQueueService(Answers answers, EventLoops loops, SignedCalls calls, ScheduledExecutorService timer) {
+    MessageQueueService(
+            Answers answers, EventLoops loops, SignedCalls calls, Homes homes, ScheduledExecutorService timer) {
         this.timer = timer;
         this.calls = calls;
+        this.homes = homes;
         this.answers = answers;
         this.loops = loops;
     }
@@ -89,14 +95,17 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = calls.ofCurrentCall().lasting(reason -> {
             var whenOpened = opened.thenAccept(subscription -> subscription.endLater(reason));
         });
-        LargeMessages large = new LargeMessages(session.stuckReaders(), client);
+        LargeMessages large = new LargeMessages();
         ConsumerPace pace = new ConsumerPace(session, timer, () -> {
             var whenOpened = opened.thenAccept(Subscription::resume);
         });
         try {
-            Subscription subscription = session.subscribe(
-                    SubscribeMessages.request(request, client),
+            ConsumeInit init = ConsumeMessages.named(SubscribeMessages.asInit(request), session);
+            Supply supply = homes.supply(session, init, client);
+            Subscription subscription = supply.subscribe(
+                    SubscribeMessages.request(request, client).withConsumerId(init.getConsumerId()),
                     new CallSubscriber(call, loops.ifCurrent(), outlet, large, pace));
+            supply.begin(() -> {});
             opened.complete(subscription);
             outlet.onAdmitted(subscription::resume);
             // It may have been admitted before.
@@ -115,7 +124,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
                 outlet.end();
                 session.close();
                 if (!outlet.isReset()) {
-                    large.cancelled(request.getConsumerGroup());
+                    large.cancelled().ifPresent(supply::leftAfter);
                 }
                 subscription.cancel();
             });
@@ -123,6 +132,13 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
             session.close();
             caller.onError(StatusMapping.toException(e));
         }
+    }
+
+    @Override
+    public StreamObserver<ConsumeRequest> join(StreamObserver<ConsumeResponse> caller) {
+        JoinStream stream = homes.serve(calls.ofCurrentCall(), ClientAddress.ofCurrentCall(), caller);
+        ((ServerCallStreamObserver<ConsumeResponse>) caller).setOnCancelHandler(stream::cancelled);
+        return stream;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.mq.grpc;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
 import io.mq.proto.ConsumeCommit;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +16,12 @@ import java.util.concurrent.Future;
  */
 final class OwnedPartitions {
 
-    record Key(String topic, int partition) {}
+    record Key(String topic, int partition) {
+
+        static Key of(Topic topic, PartitionId partition) {
+            return new Key(topic.name(), partition.partition());
+        }
+    }
 
     private final Map<Key, Owned> owned = new HashMap<>();
 
@@ -71,6 +78,16 @@ final class OwnedPartitions {
         owned.values().stream()
                 .filter(partition -> partition.deadline != null)
                 .forEach(partition -> partition.deadline.cancel(false));
+    }
+
+    /** The consumer is sent no more of the partition, and nobody waits for it to be through. */
+    void forget(Key key) {
+        owned.remove(key);
+    }
+
+    boolean has(Key key, long generation) {
+        Owned partition = owned.get(key);
+        return partition != null && partition.generation == generation;
     }
 
     /** @throws BrokerException where the consumer was not sent what it commits, or not in this generation */

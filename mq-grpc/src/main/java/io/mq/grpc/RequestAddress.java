@@ -1,6 +1,8 @@
 package io.mq.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -12,25 +14,34 @@ import io.mq.proto.SeekRequest;
 import io.mq.proto.SubscribeRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * What the first request of a call says of who serves it.
  *
  * @param home the name of the readers that it is about: that of their group, or of the topic where there is none
  * @param topics that whoever serves it has to know from the beginning
+ * @param wantsMessages whether it is a consumer's call that messages are sent on
+ * @param shard the only one whose messages are wanted
  */
-record RequestAddress(String home, List<String> topics) {
+record RequestAddress(String home, List<String> topics, boolean wantsMessages, OptionalInt shard) {
 
     /** Of a request that cannot be read: whoever serves it refuses it. */
-    private static final RequestAddress ANYWHERE = new RequestAddress("", List.of());
+    private static final RequestAddress ANYWHERE = ofGroup("");
 
     private static final Map<String, Reading> BY_METHOD = Map.of(
             MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
             bytes -> {
                 SubscribeRequest request = SubscribeRequest.parseFrom(bytes);
-                return of(request.getConsumerGroup(), List.of(request.getTopic()));
+                return of(request.getConsumerGroup(), List.of(request.getTopic()))
+                        .wantingMessages(OptionalInt.empty());
             },
             MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
+            bytes -> {
+                ConsumeInit init = ConsumeRequest.parseFrom(bytes).getInit();
+                return of(init).wantingMessages(shardOf(init));
+            },
+            MessageQueueServiceGrpc.getJoinMethod().getFullMethodName(),
             bytes -> of(ConsumeRequest.parseFrom(bytes).getInit()),
             MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName(),
             bytes -> ofGroup(CommitOffsetRequest.parseFrom(bytes).getConsumerGroup()),
@@ -51,12 +62,31 @@ record RequestAddress(String home, List<String> topics) {
         return of(init.getConsumerGroup(), init.getTopicsList());
     }
 
+    static OptionalInt shardOf(ConsumeInit init) {
+        return init.hasShard() ? OptionalInt.of(init.getShard()) : OptionalInt.empty();
+    }
+
     private static RequestAddress ofGroup(String group) {
-        return new RequestAddress(group, List.of());
+        return of(group, List.of());
     }
 
     private static RequestAddress of(String group, List<String> topics) {
-        return new RequestAddress(group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group, topics);
+        return new RequestAddress(
+                group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group, topics, false, OptionalInt.empty());
+    }
+
+    private RequestAddress wantingMessages(OptionalInt ofShard) {
+        return new RequestAddress(home, topics, true, ofShard);
+    }
+
+    /** Whose leader serves the call; {@link Leadership#ALONE} stands for this node. */
+    Leadership server(Broker broker) {
+        if (shard.isPresent()) {
+            List<Leadership> shards = broker.leaderships();
+            int number = shard.getAsInt();
+            return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
+        }
+        return wantsMessages && broker.feedsConsumers() ? Leadership.ALONE : broker.home(home);
     }
 
     /** Whether the requests of a method say who serves them. */

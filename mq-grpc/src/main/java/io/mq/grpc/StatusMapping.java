@@ -1,6 +1,8 @@
 package io.mq.grpc;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import com.google.rpc.ErrorInfo;
@@ -18,6 +20,9 @@ import io.mq.core.error.Reason;
 import io.mq.proto.Failed;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
 
 /** The one place that turns errors of the broker into gRPC statuses. */
 final class StatusMapping {
@@ -68,6 +73,34 @@ final class StatusMapping {
         return StatusProto.fromStatusAndTrailers(io.grpc.Status.UNAVAILABLE, trailers)
                         .getDetailsCount()
                 > 0;
+    }
+
+    /** What another node has refused a call with; empty where the status is gRPC's own, or has a reason that is unknown here. */
+    static Optional<BrokerException> fromStatus(Throwable failure) {
+        Status status = StatusProto.fromThrowable(failure);
+        if (status == null) {
+            return Optional.empty();
+        }
+        return detail(status, ErrorInfo.class)
+                .flatMap(info -> Arrays.stream(Reason.values())
+                        .filter(reason -> reason.name().equals(info.getReason()))
+                        .findAny()
+                        .map(reason -> BrokerException.of(reason, status.getMessage(), info.getMetadataMap())))
+                .map(refusal -> detail(status, RetryInfo.class)
+                        .map(RetryInfo::getRetryDelay)
+                        .map(delay -> refusal.retryAfter(Duration.ofSeconds(delay.getSeconds(), delay.getNanos())))
+                        .orElse(refusal));
+    }
+
+    private static <T extends Message> Optional<T> detail(Status status, Class<T> type) {
+        Optional<Any> packed = status.getDetailsList().stream()
+                .filter(detail -> detail.is(type))
+                .findFirst();
+        try {
+            return packed.isPresent() ? Optional.of(packed.get().unpack(type)) : Optional.empty();
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 
     private static BrokerException refusal(Throwable cause) {

@@ -1,6 +1,7 @@
 package io.mq.grpc;
 
 import io.mq.core.delivery.SubscribeRequest;
+import io.mq.proto.ConsumeInit;
 import java.util.OptionalInt;
 
 /** Translates what a subscriber asks for. */
@@ -16,5 +17,15 @@ final class SubscribeMessages {
                 client,
                 request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
                 StartPositions.of("start", request.getStart()));
+    }
+
+    /** What the subscriber's home has to know. */
+    static ConsumeInit asInit(io.mq.proto.SubscribeRequest request) {
+        return ConsumeInit.newBuilder()
+                .addTopics(request.getTopic())
+                .setConsumerGroup(request.getConsumerGroup())
+                .setConsumerId(request.getConsumerId())
+                .setStart(request.getStart())
+                .build();
     }
 }

@@ -40,6 +40,13 @@ final class Consumption extends Conversation<ConsumeRequest, ConsumeResponse> {
         return opened;
     }
 
+    /** A Join call, which has the same messages. */
+    static Consumption openJoin(MessageQueueServiceStub stub) {
+        Consumption opened = new Consumption(true);
+        var unused = stub.join(opened);
+        return opened;
+    }
+
     /** A member of a group that is ready and has no credit yet. */
     static Consumption join(MessageQueueServiceStub stub, String group, String consumer, String... topics)
             throws InterruptedException {

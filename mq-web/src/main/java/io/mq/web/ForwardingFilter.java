@@ -32,6 +32,9 @@ public class ForwardingFilter implements ContainerRequestFilter {
     /** Below it, the next part of the path is the name of a group. */
     private static final String GROUPS = "groups";
 
+    /** Below a topic: {@link PublishResource} and {@link FetchResource}. */
+    private static final Set<String> MESSAGES = Set.of("messages", "partitions");
+
     /** What each node answers by itself: {@link NodeResource}, {@link ClusterResource}, {@link AccessResource}. */
     private static final Set<String> OWN_PATHS = Set.of("node", "health", ClusterResource.PATH, AccessResource.PATH);
 
@@ -55,6 +58,12 @@ public class ForwardingFilter implements ContainerRequestFilter {
     }
 
     private Leadership leadership(List<PathSegment> path) {
+        boolean isOfMessages = path.size() > 2
+                && path.get(0).getPath().equals("topics")
+                && MESSAGES.contains(path.get(2).getPath());
+        if (isOfMessages && broker.takesMessagesAnywhere()) {
+            return Leadership.ALONE;
+        }
         boolean isOfGroup = path.size() > 1 && path.get(0).getPath().equals(GROUPS);
         return isOfGroup ? broker.home(path.get(1).getPath()) : broker.leadership();
     }

@@ -84,7 +84,9 @@ final class GroupJson {
             List<GroupMember> members,
             List<PartitionProgress> partitions,
             long lag,
-            List<String> problems) {
+            List<String> problems,
+            String ackMode,
+            String createdAt) {
 
         static GroupDetails of(GroupDescription group) {
             return new GroupDetails(
@@ -92,7 +94,9 @@ final class GroupJson {
                     group.members().stream().map(GroupMember::of).toList(),
                     PartitionProgress.all(group.partitions()),
                     group.lag(),
-                    group.problems());
+                    group.problems(),
+                    group.kind().name(),
+                    group.createdAt().map(Instant::toString).orElse(null));
         }
     }
 

@@ -1072,13 +1072,15 @@ components:
         position: { type: integer, format: int64, description: The next offset that this member will be sent }
     GroupDetails:
       type: object
-      required: [group, members, partitions, lag, problems]
+      required: [group, members, partitions, lag, problems, ackMode]
       properties:
         group: { type: string }
         members: { type: array, items: { $ref: '#/components/schemas/GroupMember' } }
         partitions: { type: array, items: { $ref: '#/components/schemas/PartitionProgress' } }
         lag: { type: integer, format: int64 }
         problems: { type: array, description: "What keeps the group from going on, and what helps", items: { type: string } }
+        ackMode: { type: string, description: "How the group reads its topics: LOG" }
+        createdAt: { type: string, format: date-time, description: When its first member came; missing where it has nothing but offsets }
     GroupOffsets:
       type: object
       required: [partitions]

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Tries again, for some seconds, what does no harm when it is done twice. */
 final class Attempts {
@@ -22,21 +23,33 @@ final class Attempts {
      * @return fails with {@link io.mq.core.error.Reason#NOT_LEADER} where all were in vain
      */
     static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain) {
-        return next(attempt, isInVain, MAX);
+        return of(
+                attempt,
+                isInVain,
+                last -> BrokerException.notLeading("nothing is agreed upon at the moment; ask again"));
+    }
+
+    /** @param verdict makes the failure of all attempts out of the last one's */
+    static <T> CompletableFuture<T> of(
+            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain, UnaryOperator<Throwable> verdict) {
+        return next(attempt, isInVain, verdict, MAX);
     }
 
     private static <T> CompletableFuture<T> next(
-            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain, int left) {
+            Supplier<CompletableFuture<T>> attempt,
+            Predicate<Throwable> isInVain,
+            UnaryOperator<Throwable> verdict,
+            int left) {
         return attempt.get().exceptionallyCompose(failure -> {
             if (!isInVain.test(Failures.cause(failure))) {
                 return CompletableFuture.failedFuture(failure);
             }
             if (left == 1) {
-                return CompletableFuture.failedFuture(
-                        BrokerException.notLeading("nothing is agreed upon at the moment; ask again"));
+                return CompletableFuture.failedFuture(verdict.apply(failure));
             }
             Executor later = CompletableFuture.delayedExecutor(BETWEEN.toMillis(), TimeUnit.MILLISECONDS);
-            return CompletableFuture.runAsync(() -> {}, later).thenCompose(waited -> next(attempt, isInVain, left - 1));
+            return CompletableFuture.runAsync(() -> {}, later)
+                    .thenCompose(waited -> next(attempt, isInVain, verdict, left - 1));
         });
     }
 }

@@ -154,6 +154,11 @@ public final class Broker implements Closeable {
         return shards.spreadsReaders();
     }
 
+    /** Whether this node sends its clients' consumers all messages itself, and asks their homes only what they are to read. */
+    public boolean feedsConsumers() {
+        return takesMessagesAnywhere() && consumers.feedsAll();
+    }
+
     /** Whether this node takes messages also where it does not lead; else they are for {@link #leadership}'s leader. */
     public boolean takesMessagesAnywhere() {
         return shards.count() > 1

@@ -103,13 +103,13 @@ final class BrokerAssembly {
         Shards shards = new Shards(opened, seat.isPresent());
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
-        GroupHomes homes = new GroupHomes(shards);
+        GroupHomes homes = new GroupHomes(shards, platform.nanoClock());
         Subscriptions subscriptions = new Subscriptions(
                 shards.state(),
                 delivery,
                 config.delivery(),
                 new GroupStarter(shards, delivery, sequencer),
-                new PartitionAssigner(shards),
+                new PartitionAssigner(shards, homes),
                 homes,
                 platform.clock());
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions));
@@ -117,7 +117,7 @@ final class BrokerAssembly {
             seat.get().opened(opened.stream().map(Shard::data).toList());
         }
         homes.follow(subscriptions);
-        return assemble(shards, subscriptions, delivery, sequencer);
+        return assemble(shards, subscriptions, delivery, sequencer, homes);
     }
 
     private int shardCount() {
@@ -177,7 +177,11 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(
-            Shards shards, Subscriptions subscriptions, DeliveryContext delivery, GroupSequencer sequencer)
+            Shards shards,
+            Subscriptions subscriptions,
+            DeliveryContext delivery,
+            GroupSequencer sequencer,
+            GroupHomes homes)
             throws IOException {
         DiskSpace diskSpace = new DiskSpace(
                 directory,
@@ -185,6 +189,7 @@ final class BrokerAssembly {
                 () -> shards.all().stream().anyMatch(shard -> shard.state().isStalled()));
         diskSpace.refresh();
         TopicSpread spread = new TopicSpread(shards);
+        GroupRegistry registry = new GroupRegistry(shards, platform.clock());
         BatchSealer sealer = new BatchSealer(keyring);
         SealKeeper seals = new SealKeeper(
                 shards,
@@ -217,6 +222,7 @@ final class BrokerAssembly {
                 config.upkeep(),
                 shards,
                 spread,
+                registry,
                 levels,
                 seals,
                 subscriptions,
@@ -239,7 +245,15 @@ final class BrokerAssembly {
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),
                 new Reader(shards, delivery),
                 groups,
-                new Consumers(subscriptions, groups, config.limits(), status::nodeId),
+                new Consumers(
+                        shards,
+                        homes,
+                        subscriptions,
+                        groups,
+                        registry,
+                        config.limits(),
+                        status::nodeId,
+                        platform.clock()),
                 status,
                 new AccessEntries(shards.catalog()),
                 shards.catalog().leadership(),

@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.delivery.Duty;
+import io.mq.core.delivery.Feed;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
@@ -7,7 +9,9 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -19,15 +23,30 @@ import java.util.function.Supplier;
  */
 public final class Consumers {
 
+    private final Shards shards;
+    private final GroupHomes homes;
     private final Subscriptions subscriptions;
     private final Groups groups;
+    private final GroupRegistry registry;
     private final Limits limits;
     private final Supplier<String> nodeId;
 
-    /** How many members that gave no name were given one. */
-    private final AtomicLong unnamed = new AtomicLong();
+    /** The number in the name that was given last. Members keep their names over a restart of this node, so it begins with the time. */
+    private final AtomicLong unnamed;
 
-    Consumers(Subscriptions subscriptions, Groups groups, Limits limits, Supplier<String> nodeId) {
+    Consumers(
+            Shards shards,
+            GroupHomes homes,
+            Subscriptions subscriptions,
+            Groups groups,
+            GroupRegistry registry,
+            Limits limits,
+            Supplier<String> nodeId,
+            InstantSource clock) {
+        this.shards = shards;
+        this.homes = homes;
+        this.registry = registry;
+        this.unnamed = new AtomicLong(clock.millis() * 1000);
         this.subscriptions = subscriptions;
         this.groups = groups;
         this.limits = limits;
@@ -43,19 +62,52 @@ public final class Consumers {
         if (!request.hasGroup()) {
             return subscriptions.subscribe(request, subscriber);
         }
-        groups.requireValidName(request.group());
+        requireValidMember(request);
         groups.requireRoomFor(request.group());
+        boolean isNew = !shards.state().hasGroup(request.group()) && !subscriptions.hasMembers(request.group());
+        Subscription subscription = subscriptions.subscribe(
+                request.consumerId().isEmpty() ? request.withConsumerId(newId()) : request, subscriber);
+        if (isNew) {
+            registry.register(request.group());
+        }
+        return subscription;
+    }
+
+    /**
+     * Opens a feed, which sends nothing until it is told which partitions.
+     *
+     * @param shard as in {@link Duty.Feeding}
+     * @throws BrokerException as {@link #subscribe} does
+     */
+    public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
+        if (request.hasGroup()) {
+            requireValidMember(request);
+        }
+        if (shard.stream().anyMatch(number -> number < 0 || number >= shards.count())) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "shard must be one of 0 to %d, found %d".formatted(shards.count() - 1, shard.getAsInt()),
+                    Map.of("field", "shard"));
+        }
+        return subscriptions.feed(request, shard, subscriber, shards::caughtUp);
+    }
+
+    /** Whether this node can feed a consumer all of its partitions, whoever leads them. */
+    boolean feedsAll() {
+        return shards.spreadsReaders() && homes.followsAll();
+    }
+
+    private void requireValidMember(SubscribeRequest request) {
+        groups.requireValidName(request.group());
         if (request.partition().isPresent()) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
                     "partition cannot be chosen in a consumer group, whose members share all partitions; leave it unset, or read without a group",
                     Map.of("field", "partition"));
         }
-        if (request.consumerId().isEmpty()) {
-            return subscriptions.subscribe(request.withConsumerId(newId()), subscriber);
+        if (!request.consumerId().isEmpty()) {
+            Names.requireValid("consumer_id", request.consumerId(), limits.nameCharsMax());
         }
-        Names.requireValid("consumer_id", request.consumerId(), limits.nameCharsMax());
-        return subscriptions.subscribe(request, subscriber);
     }
 
     /** A name for a consumer that has none. */

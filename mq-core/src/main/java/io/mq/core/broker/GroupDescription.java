@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +12,15 @@ import java.util.OptionalLong;
  *
  * @param partitions of all topics in which it has members or committed offsets
  * @param problems what keeps it from going on, and what helps, for people; empty as a rule
+ * @param createdAt when its first member came; empty for a group that has nothing but offsets
  */
 public record GroupDescription(
-        String group, List<MemberDescription> members, List<GroupPartition> partitions, List<String> problems) {
+        String group,
+        List<MemberDescription> members,
+        List<GroupPartition> partitions,
+        List<String> problems,
+        GroupRecord.Kind kind,
+        Optional<Instant> createdAt) {
 
     /**
      * A group's progress in one partition.

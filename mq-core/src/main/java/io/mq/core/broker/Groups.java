@@ -4,12 +4,14 @@ import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.Levels;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
@@ -28,6 +30,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Commits, moves and describes the progress of consumer groups.
@@ -69,7 +73,7 @@ public final class Groups {
      */
     public CompletableFuture<Committed> commit(
             String group, String topicName, int partition, long offset, String metadata) {
-        return commit(
+        Supplier<CompletableFuture<Committed>> attempt = () -> commit(
                 group,
                 topicName,
                 partition,
@@ -77,6 +81,14 @@ public final class Groups {
                 metadata,
                 OptionalLong.empty(),
                 id -> subscriptions.requireNotFenced(group, id, offset));
+        if (!shards.spreadsReaders()) {
+            return attempt.get();
+        }
+        // The commit may have overtaken the word of another node that the group was sent these messages again.
+        return Attempts.of(
+                () -> CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
+                failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.COMMIT_FENCED,
+                UnaryOperator.identity());
     }
 
     /**
@@ -95,6 +107,16 @@ public final class Groups {
                 metadata,
                 OptionalLong.of(generation),
                 id -> subscriptions.requireCurrent(group, id, generation));
+    }
+
+    /**
+     * Stores the progress of a member that another node may know: the partition's log alone says whether its generation counts.
+     *
+     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     */
+    public CompletableFuture<Committed> commitFed(
+            String group, String topicName, int partition, long offset, String metadata, long generation) {
+        return commit(group, topicName, partition, offset, metadata, OptionalLong.of(generation), id -> {});
     }
 
     private CompletableFuture<Committed> commit(
@@ -137,7 +159,7 @@ public final class Groups {
                             offset,
                             metadata,
                             now,
-                            PartitionAssigner.keepsGenerations(shard) ? generation : OptionalLong.empty()));
+                            shard.hasLevel(Levels.GENERATIONS) ? generation : OptionalLong.empty()));
         });
     }
 
@@ -232,7 +254,14 @@ public final class Groups {
         for (String topic : topics) {
             state.topic(topic).ifPresent(t -> describe(group, t, members, partitions));
         }
-        return new GroupDescription(group, members, partitions, stuckReaders.problems(group, partitions));
+        Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
+        return new GroupDescription(
+                group,
+                members,
+                partitions,
+                stuckReaders.problems(group, partitions),
+                record.map(GroupRecord::kind).orElse(GroupRecord.Kind.LOG),
+                record.map(GroupRecord::createdAt));
     }
 
     private void describe(

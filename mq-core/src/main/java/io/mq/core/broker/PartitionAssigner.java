@@ -19,20 +19,22 @@ import java.util.concurrent.CompletableFuture;
 final class PartitionAssigner implements GroupAssigner {
 
     private final Shards shards;
+    private final GroupHomes homes;
 
-    PartitionAssigner(Shards shards) {
+    PartitionAssigner(Shards shards, GroupHomes homes) {
         this.shards = shards;
+        this.homes = homes;
     }
 
     @Override
     public CompletableFuture<Long> assign(String group, Topic topic, int partition, long after) {
         Shard shard = shards.of(topic, partition);
-        if (!keepsGenerations(shard)) {
+        if (!shard.hasLevel(Levels.GENERATIONS)) {
             return CompletableFuture.completedFuture(after + 1);
         }
         PartitionId id = topic.partition(partition);
         return Attempts.of(
-                        () -> shard.journal().submit(new AssignPartitionCommand(group, id, after)),
+                        () -> submitAsHome(shard, new AssignPartitionCommand(group, id, after)),
                         failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
                 .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
                         // Consuming goes on: a partition that changes hands meanwhile is as safe as its home.
@@ -45,8 +47,10 @@ final class PartitionAssigner implements GroupAssigner {
         return failure instanceof BrokerException refusal && refusal.reason() == reason;
     }
 
-    /** Whether all nodes know a version of mq that has generations in the log. */
-    static boolean keepsGenerations(Shard shard) {
-        return shard.state().featureLevel() >= Levels.GENERATIONS;
+    /** The members of a former home leave it one by one, and keep their partitions: it must not hand them to those who are left. */
+    private CompletableFuture<Long> submitAsHome(Shard shard, AssignPartitionCommand command) {
+        return homes.refusalOfHome(command.group())
+                .map(CompletableFuture::<Long>failedFuture)
+                .orElseGet(() -> shard.journal().submit(command));
     }
 }

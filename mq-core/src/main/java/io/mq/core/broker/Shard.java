@@ -19,4 +19,9 @@ record Shard(int number, ShardData data, Journal journal, Leadership leadership,
     ShardState state() {
         return data.state();
     }
+
+    /** Whether all nodes know a version of mq that has this {@linkplain io.mq.core.command.Levels feature level}. */
+    boolean hasLevel(int level) {
+        return state().featureLevel() >= level;
+    }
 }

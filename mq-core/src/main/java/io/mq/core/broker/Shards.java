@@ -4,8 +4,6 @@ import io.mq.batch.Partitioner;
 import io.mq.core.command.Levels;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +17,12 @@ import java.util.function.Function;
  */
 final class Shards {
 
-    private static final Partitioner HOMES = new Partitioner();
-
     private final List<Shard> all;
     private final StateView state;
     private final boolean hasOthers;
+
+    /** Remembered, since a shard has no level while its state is replaced by another node's. */
+    private volatile boolean spreadsReaders;
 
     /** @param hasOthers whether other nodes keep the same shards */
     Shards(List<Shard> all, boolean hasOthers) {
@@ -60,16 +59,19 @@ final class Shards {
      * proto/mq_admin.proto tells them how.
      */
     Shard home(String name) {
-        return spreadsReaders() ? all.get(HOMES.choose(Optional.of(utf8(name)), all.size())) : catalog();
+        return spreadsReaders() ? all.get(Partitioner.homeOf(name, all.size())) : catalog();
     }
 
     /** Whether all shards' leaders serve readers; else that of the catalog does, which older versions of mq rely on. */
     boolean spreadsReaders() {
-        return all.size() > 1 && catalog().state().featureLevel() >= Levels.GENERATIONS;
+        if (!spreadsReaders && all.size() > 1 && haveLevel(Levels.SCALE_OUT)) {
+            spreadsReaders = true;
+        }
+        return spreadsReaders;
     }
 
-    private static ByteBuffer utf8(String name) {
-        return ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8));
+    boolean haveLevel(int level) {
+        return all.stream().allMatch(shard -> shard.hasLevel(level));
     }
 
     StateView state() {

@@ -53,18 +53,31 @@ final class StateChangeRelay implements StateListener {
 
     @Override
     public void topicDeleted(Topic topic) {
+        subscriptions.topicDeleted(topic);
+        forget(topic);
+    }
+
+    @Override
+    public void topicDiscarded(Topic topic) {
+        subscriptions.topicReplaced(topic);
+        forget(topic);
+    }
+
+    private void forget(Topic topic) {
         keyring.forget(topic.id());
         if (isCatalog) {
-            subscriptions.topicDeleted(topic);
             figures.remove(topic);
-        } else {
-            subscriptions.topicReplaced(topic);
         }
     }
 
     @Override
     public void groupMoved(String group, PartitionId partition, long offset) {
         subscriptions.groupMoved(group, partition, offset);
+    }
+
+    @Override
+    public void assigned(String group, PartitionId partition) {
+        subscriptions.assigned(group, partition);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.Levels;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.message.Topic;
 import java.lang.System.Logger;
@@ -29,9 +30,11 @@ final class TopicSpread {
     CompletableFuture<Void> put(Topic topic) {
         return topic.shards() == 1
                 ? CompletableFuture.completedFuture(null)
-                : all(shards.others().stream()
-                        .map(shard -> shard.journal().submit(new PutTopicCommand(topic)))
-                        .toList());
+                : all(shards.others().stream().map(shard -> put(shard, topic)).toList());
+    }
+
+    private static CompletableFuture<Topic> put(Shard shard, Topic topic) {
+        return shard.journal().submit(new PutTopicCommand(topic, shard.hasLevel(Levels.SCALE_OUT)));
     }
 
     /** Completes when all shards have let go of a topic that the catalog has no more. */
@@ -61,7 +64,7 @@ final class TopicSpread {
     private void mend(Shard shard) {
         for (Topic topic : shards.catalog().state().catalog().topics()) {
             if (topic.shards() > 1 && differs(shard.state().catalog().find(topic.id()), topic)) {
-                log(topic, shard, shard.journal().submit(new PutTopicCommand(topic)));
+                log(topic, shard, put(shard, topic));
             }
         }
         shard.state().catalog().topics().stream()

@@ -34,6 +34,7 @@ public final class Upkeep {
 
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /** Producers forgotten by one command: it is to stay small beside the messages of a round. */
     private static final int EXPIRED_MAX = 1000;
@@ -72,6 +73,7 @@ public final class Upkeep {
     private final Schedule schedule;
     private final Shards shards;
     private final TopicSpread spread;
+    private final GroupRegistry registry;
     private final LevelKeeper levels;
     private final SealKeeper seals;
     private final Subscriptions subscriptions;
@@ -94,6 +96,7 @@ public final class Upkeep {
             Schedule schedule,
             Shards shards,
             TopicSpread spread,
+            GroupRegistry registry,
             LevelKeeper levels,
             SealKeeper seals,
             Subscriptions subscriptions,
@@ -106,6 +109,7 @@ public final class Upkeep {
         this.schedule = schedule;
         this.shards = shards;
         this.spread = spread;
+        this.registry = registry;
         this.levels = levels;
         this.seals = seals;
         this.subscriptions = subscriptions;
@@ -132,14 +136,17 @@ public final class Upkeep {
         }
         if (shards.count() > 1) {
             repeat(scheduler, "look at other shards' topics", TICK, spread::mend);
+            repeat(scheduler, "look at other shards' groups", SECOND, registry::spread);
             // Homes change with the feature level, too.
             repeat(scheduler, "look for readers of other nodes", SECOND, subscriptions::endElsewhere);
         }
         repeat(scheduler, "retention", schedule.retentionInterval, this::enforceRetention);
         repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
+        repeat(scheduler, "sweep of groups", MINUTE, registry::sweep);
         repeat(scheduler, "look at the feature level", SECOND, levels::step);
         repeat(scheduler, "look at the encryption", TICK, seals::step);
         repeat(scheduler, "stall check", TICK, subscriptions::endStalled);
+        repeat(scheduler, "look for members that do not come back", TICK, subscriptions::endWaits);
         repeat(scheduler, "rate sampling", SECOND, this::sampleRates);
         if (schedule.encryptionBytesPerSecond > 0) {
             repeat(

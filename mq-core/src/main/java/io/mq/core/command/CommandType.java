@@ -39,7 +39,10 @@ public enum CommandType {
     ADD_TOPIC_KEY(31, Levels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),
     USE_MASTER_KEY(32, Levels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
     ASSIGN_PARTITION(40, Levels.GENERATIONS, AssignPartitionCommand.class, AssignPartitionCommand::read),
-    COMMIT_IN_GENERATION(41, Levels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration);
+    COMMIT_IN_GENERATION(41, Levels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
+    PUT_PLACED_TOPIC(42, Levels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),
+    PUT_GROUP_RECORD(43, Levels.SCALE_OUT, PutGroupRecordCommand.class, PutGroupRecordCommand::read),
+    DELETE_GROUP_RECORD(44, Levels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read);
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

@@ -2,7 +2,7 @@ package io.mq.core.command;
 
 import java.nio.ByteBuffer;
 
-/** Forgets all offsets of a consumer group; answers whether there were any. */
+/** Forgets the record and all offsets of a consumer group; answers whether there were offsets. */
 public record DeleteGroupCommand(String group) implements Command<Boolean> {
 
     @Override

@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The fields that commands have in common. Texts have a length of 4 bytes before them, lists a number of 4 bytes; a
+ * The fields that commands have in common. Texts and bytes have a length of 4 bytes before them, lists a number of 4 bytes; a
  * partition is the topic's id and its own number, 4 bytes each; a time is the milliseconds since 1970, 8 bytes.
  */
 final class Fields {
@@ -26,14 +26,21 @@ final class Fields {
     }
 
     static void put(ByteBuffer target, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        target.putInt(bytes.length).put(bytes);
+        put(target, text.getBytes(StandardCharsets.UTF_8));
     }
 
     static String text(ByteBuffer source) {
+        return new String(bytes(source), StandardCharsets.UTF_8);
+    }
+
+    static void put(ByteBuffer target, byte[] bytes) {
+        target.putInt(bytes.length).put(bytes);
+    }
+
+    static byte[] bytes(ByteBuffer source) {
         byte[] bytes = new byte[source.getInt()];
         source.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        return bytes;
     }
 
     static void put(ByteBuffer target, PartitionId partition) {

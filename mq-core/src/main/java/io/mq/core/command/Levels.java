@@ -19,8 +19,11 @@ public final class Levels {
     /** A partition's log has the generations of its readers, so that any node can be a group's home. */
     public static final int GENERATIONS = 4;
 
+    /** The catalog keeps placements and groups, and consumers are sent messages by other nodes than their group's home. */
+    public static final int SCALE_OUT = 5;
+
     /** The newest that this version of mq knows. */
-    public static final int NEWEST = GENERATIONS;
+    public static final int NEWEST = SCALE_OUT;
 
     private Levels() {}
 }

@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import java.nio.ByteBuffer;
 
@@ -7,17 +8,24 @@ import java.nio.ByteBuffer;
  * Tells a shard of a topic as the catalog, which is another shard's, has it: the shard comes to hold its share of the
  * partitions. One that it has under the same name and a smaller id is gone from the catalog, and goes; one with a greater
  * id is newer than what the shard is told, and stays.
+ *
+ * @param hasPlacement whether the shard is told where the partitions are; else it deals them out as the catalog has
  */
-public record PutTopicCommand(Topic topic) implements Command<Topic> {
+public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Command<Topic> {
+
+    public PutTopicCommand(Topic topic) {
+        this(topic, false);
+    }
 
     @Override
     public CommandType type() {
-        return CommandType.PUT_TOPIC;
+        return hasPlacement ? CommandType.PUT_PLACED_TOPIC : CommandType.PUT_TOPIC;
     }
 
     @Override
     public int sizeInBytes() {
-        return 4 + Fields.sizeOf(topic.name()) + 4 + TopicFields.CONFIG_BYTES + 4 + Fields.TIME_BYTES + 4;
+        int bytes = 4 + Fields.sizeOf(topic.name()) + 4 + TopicFields.CONFIG_BYTES + 4 + Fields.TIME_BYTES + 4;
+        return hasPlacement ? bytes + 4 + topic.placement().toBytes().length : bytes;
     }
 
     @Override
@@ -29,6 +37,9 @@ public record PutTopicCommand(Topic topic) implements Command<Topic> {
         target.putInt(topic.segmentBytes());
         Fields.put(target, topic.createdAt());
         target.putInt(topic.shards());
+        if (hasPlacement) {
+            Fields.put(target, topic.placement().toBytes());
+        }
     }
 
     static PutTopicCommand read(ByteBuffer source) {
@@ -40,5 +51,9 @@ public record PutTopicCommand(Topic topic) implements Command<Topic> {
                 source.getInt(),
                 Fields.time(source),
                 source.getInt()));
+    }
+
+    static PutTopicCommand readWithPlacement(ByteBuffer source) {
+        return new PutTopicCommand(read(source).topic.with(Placement.fromBytes(Fields.bytes(source))), true);
     }
 }

@@ -41,6 +41,9 @@ final class ConsumerGroup {
          */
         void assign(ConsumerGroup group, Grant grant, long after);
 
+        /** The latest generation in a partition's log. */
+        long generation(ConsumerGroup group, int partition);
+
         /** The group may have no offset in some partition; to be answered by {@link #begun}. */
         void begin(ConsumerGroup group, StartPosition start);
     }
@@ -87,6 +90,7 @@ final class ConsumerGroup {
     private final Map<Integer, Long> generations = new HashMap<>();
 
     private final Map<Integer, DeliveryAttempts> attempts = new HashMap<>();
+    private final Claims claims = new Claims();
 
     ConsumerGroup(String name, Topic topic, ReaderOpener opener, Guard guard) {
         this.name = name;
@@ -129,6 +133,25 @@ final class ConsumerGroup {
         rebalance();
     }
 
+    /** @param held the generation of each partition that the member has gone on reading */
+    void rejoin(GroupMember member, Map<Integer, Long> held, long nowNanos) {
+        if (members.isEmpty()) {
+            claims.awaitAll(topic.partitions(), nowNanos);
+        }
+        held.forEach((partition, generation) -> {
+            if (partition >= 0 && partition < topic.partitions()) {
+                claims.add(member, partition, generation);
+            }
+        });
+        join(member);
+    }
+
+    void endWaitIfDue(long nowNanos) {
+        if (claims.endWaitIfDue(nowNanos)) {
+            rebalance();
+        }
+    }
+
     private void begin() {
         if (hasMembers() && beginning < topic.partitions()) {
             beginning = topic.partitions();
@@ -153,6 +176,7 @@ final class ConsumerGroup {
     /** The member sends nothing any more. */
     void leave(GroupMember member) {
         members.remove(member);
+        claims.withdraw(member);
         owners.entrySet().removeIf(entry -> {
             boolean isFreed = entry.getValue() == member;
             if (isFreed) {
@@ -208,6 +232,10 @@ final class ConsumerGroup {
     }
 
     private void rebalance() {
+        honourClaims();
+        if (claims.areAwaited()) {
+            return;
+        }
         Map<Integer, GroupMember> wanted = Assignment.balance(members, topic.partitions(), owners);
         wanted.forEach((partition, member) -> {
             GroupMember owner = owners.get(partition);
@@ -219,6 +247,31 @@ final class ConsumerGroup {
                 revoke(owner, partition);
             }
         });
+    }
+
+    /** Leaves free partitions with who reads them in their latest generation: that takes no word to their logs. */
+    private void honourClaims() {
+        for (int partition : begun) {
+            if (!owners.containsKey(partition)) {
+                claims.take(partition)
+                        .filter(claim ->
+                                claim.generation() > 0 && claim.generation() == guard.generation(this, partition))
+                        .ifPresent(claim -> {
+                            owners.put(partition, claim.member());
+                            moved.remove(partition);
+                            open(claim.member(), partition, claim.generation());
+                        });
+            }
+        }
+    }
+
+    /** Where a former home has given a partition away, its owner here can neither read nor commit: it has to begin again. */
+    void restartIfOutdated(int partition) {
+        if (owners.containsKey(partition)
+                && !granting.containsKey(partition)
+                && guard.generation(this, partition) > generations.getOrDefault(partition, 0L)) {
+            restart(partition);
+        }
     }
 
     private void revoke(GroupMember owner, int partition) {
@@ -241,12 +294,15 @@ final class ConsumerGroup {
     void granted(Grant grant, long generation) {
         int partition = grant.partition();
         if (granting.remove(partition, grant)) {
-            generations.put(partition, generation);
-            DeliveryAttempts counted = attempts.computeIfAbsent(partition, p -> new DeliveryAttempts());
-            grant.member()
-                    .subscription()
-                    .assign(opener.opening(topic, topic.partition(partition), name, counted, generation));
+            open(grant.member(), partition, generation);
+            restartIfOutdated(partition);
         }
+    }
+
+    private void open(GroupMember member, int partition, long generation) {
+        generations.put(partition, generation);
+        DeliveryAttempts counted = attempts.computeIfAbsent(partition, p -> new DeliveryAttempts());
+        member.subscription().assign(opener.opening(topic, topic.partition(partition), name, counted, generation));
     }
 
     /** It could not be written down who reads the partition: the member has to come again. */

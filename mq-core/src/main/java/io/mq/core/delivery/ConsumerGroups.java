@@ -8,13 +8,14 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Generations;
 import io.mq.core.state.GroupOffset;
-import java.time.Duration;
+import io.mq.core.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     private record Key(String group, int topicId) {}
 
+    private final StateView state;
     private final ConsumerGroup.ReaderOpener opener;
     private final GroupStarts starts;
     private final GroupAssigner assigner;
@@ -46,11 +48,13 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     private final SeekFences fences = new SeekFences();
 
     ConsumerGroups(
+            StateView state,
             ConsumerGroup.ReaderOpener opener,
             GroupStarts starts,
             GroupAssigner assigner,
             int groupsMax,
             int membersMax) {
+        this.state = state;
         this.opener = opener;
         this.starts = starts;
         this.assigner = assigner;
@@ -64,7 +68,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED}
      */
-    synchronized void join(String group, Topic topic, GroupMember member) {
+    synchronized void join(String group, Topic topic, GroupMember member, Optional<Duty.Rejoin> rejoin, long nowNanos) {
         Key key = new Key(group, topic.id());
         ConsumerGroup joined = groups.get(key);
         if (joined == null) {
@@ -74,8 +78,16 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         }
         List<GroupMember> earlier = joined.named(member.id());
         requireRoomForMember(joined.members().size() - earlier.size());
+        if (!earlier.isEmpty() && rejoin.filter(Duty.Rejoin::yields).isPresent()) {
+            throw BrokerException.notLeading(
+                    "consumer '%s' is in the group by another way; subscribe again".formatted(member.id()));
+        }
         earlier.forEach(ConsumerGroups::fence);
-        joined.join(member);
+        if (rejoin.isPresent()) {
+            joined.rejoin(member, rejoin.get().held(), nowNanos);
+        } else {
+            joined.join(member);
+        }
     }
 
     private static void fence(GroupMember earlier) {
@@ -160,10 +172,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     }
 
     private static BrokerException refusal(String unstored, Throwable failure) {
-        Throwable cause = Failures.cause(failure);
-        return cause instanceof BrokerException refusal
-                ? refusal
-                : BrokerException.caused(Reason.INTERNAL, unstored + " cannot be stored: " + cause, cause);
+        return Failures.refusal(failure, unstored + " cannot be stored");
     }
 
     synchronized void topicChanged(Topic topic) {
@@ -178,6 +187,19 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         ConsumerGroup moved = groups.get(new Key(group, partition.topicId()));
         if (moved != null) {
             moved.restart(partition.partition());
+        }
+    }
+
+    @Override
+    public long generation(ConsumerGroup group, int partition) {
+        return state.generation(group.name(), group.topic(), partition);
+    }
+
+    /** Some node has begun a generation. */
+    synchronized void generationBegun(String group, PartitionId partition) {
+        ConsumerGroup known = groups.get(new Key(group, partition.topicId()));
+        if (known != null) {
+            known.restartIfOutdated(partition.partition());
         }
     }
 
@@ -247,22 +269,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         return new MemberDescription(member.id(), member.client(), group.topic().name(), member.joinedAt(), positions);
     }
 
-    /** Ends the members that have left messages waiting for longer than this, so that others get their partitions. */
-    synchronized void endStalled(Duration limit) {
-        for (ConsumerGroup group : groups.values()) {
-            for (GroupMember member : group.members()) {
-                if (member.subscription().stalledNanos() > limit.toNanos()) {
-                    member.subscription().endLater(stalled(member, limit));
-                }
-            }
-        }
-    }
-
-    private static BrokerException stalled(GroupMember member, Duration limit) {
-        return BrokerException.of(
-                Reason.SUBSCRIBER_STALLED,
-                "consumer '%s' has taken no message for %s while some were waiting; subscribe again when it can, or raise mq.delivery.stall-timeout"
-                        .formatted(member.id(), limit),
-                Map.of("consumer_id", member.id()));
+    synchronized void endWaits(long nowNanos) {
+        groups.values().forEach(group -> group.endWaitIfDue(nowNanos));
     }
 }

@@ -2,6 +2,7 @@ package io.mq.core.delivery;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * How often a group has been sent each message of one partition. An owner is sent one run of offsets, from where the
@@ -21,7 +22,19 @@ public final class DeliveryAttempts {
     private long from;
     private long to;
 
-    private record Run(long from, long to) {}
+    /** Offsets that one owner was sent, [from, to). */
+    public record Run(long from, long to) {}
+
+    public DeliveryAttempts() {}
+
+    /** Goes on counting from what the group's home knows. */
+    DeliveryAttempts(List<Run> runs) {
+        earlier.addAll(runs);
+    }
+
+    List<Run> earlier() {
+        return List.copyOf(earlier);
+    }
 
     /** A new owner begins at an offset that the group has not committed yet. */
     void begin(long offset) {

@@ -8,14 +8,17 @@ import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 
 /**
  * Reads one partition for one subscription. Confined to the subscription's runs, except
  * {@link #position} and {@link #isAtEnd}.
  */
-final class PartitionReader {
+final class PartitionReader implements Tenure {
 
     private final Topic topic;
     private final PartitionId partition;
@@ -25,6 +28,8 @@ final class PartitionReader {
     private final DeliveryAttempts attempts;
 
     private Runnable waker = () -> {};
+    private BooleanSupplier isOutdated = () -> false;
+    private LongConsumer onSent = next -> {};
 
     /** Whether {@link #waker} is among the waiters. */
     private volatile boolean isWaiting;
@@ -49,15 +54,18 @@ final class PartitionReader {
         attempts.begin(offset);
     }
 
-    PartitionId partition() {
+    @Override
+    public PartitionId partition() {
         return partition;
     }
 
-    Topic topic() {
+    @Override
+    public Topic topic() {
         return topic;
     }
 
-    long generation() {
+    @Override
+    public long generation() {
         return generation;
     }
 
@@ -66,12 +74,38 @@ final class PartitionReader {
         return log.end();
     }
 
-    long position() {
+    @Override
+    public long position() {
         return position;
     }
 
+    @Override
+    public List<DeliveryAttempts.Run> earlier() {
+        return attempts.earlier();
+    }
+
+    @Override
+    public void fed(long nextOffset) {
+        if (nextOffset > position) {
+            position = nextOffset;
+            attempts.sent(nextOffset);
+        }
+    }
+
     boolean isAtEnd() {
-        return position >= log.end();
+        return position >= log.end() || isOutdated.getAsBoolean();
+    }
+
+    /** Has nothing more sent once this is true. */
+    PartitionReader until(BooleanSupplier outdated) {
+        isOutdated = outdated;
+        return this;
+    }
+
+    /** Has somebody told the next offset whenever messages were sent. */
+    PartitionReader telling(LongConsumer listener) {
+        onSent = listener;
+        return this;
     }
 
     /** Says what to do when the partition has grown after its end was reached. */
@@ -145,6 +179,7 @@ final class PartitionReader {
         }
         cursor.moveTo(taken.nextOffset(), slice, slice.bytesBefore(taken.nextOffset()));
         position = taken.nextOffset();
+        onSent.accept(taken.nextOffset());
         if (taken.messages() > 0) {
             long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();
             // The clock may have gone back since.

@@ -11,10 +11,6 @@ import java.util.Optional;
 @FunctionalInterface
 public interface ReaderHomes {
 
-    /**
-     * Why a reader has to go elsewhere; empty where it is served here.
-     *
-     * @param name of its group, or of its topic where it reads alone
-     */
-    Optional<BrokerException> refusal(String name);
+    /** Why a reader has to go elsewhere; empty where it is served here. */
+    Optional<BrokerException> refusal(SubscribeRequest request);
 }

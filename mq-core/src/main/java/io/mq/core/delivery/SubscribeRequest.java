@@ -1,5 +1,6 @@
 package io.mq.core.delivery;
 
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -20,12 +21,13 @@ public record SubscribeRequest(
         String client,
         OptionalInt partition,
         StartPosition start,
-        String home) {
+        String home,
+        Duty duty) {
 
     /** Of a call for one topic. */
     public SubscribeRequest(
             String topic, String group, String consumerId, String client, OptionalInt partition, StartPosition start) {
-        this(topic, group, consumerId, client, partition, start, group.isEmpty() ? topic : group);
+        this(topic, group, consumerId, client, partition, start, group.isEmpty() ? topic : group, Duty.WHOLE);
     }
 
     public boolean hasGroup() {
@@ -33,6 +35,19 @@ public record SubscribeRequest(
     }
 
     public SubscribeRequest withConsumerId(String name) {
-        return new SubscribeRequest(topic, group, name, client, partition, start, home);
+        return new SubscribeRequest(topic, group, name, client, partition, start, home, duty);
+    }
+
+    public SubscribeRequest with(Duty other) {
+        return new SubscribeRequest(topic, group, consumerId, client, partition, start, home, other);
+    }
+
+    Optional<Duty.Rejoin> rejoin() {
+        return duty instanceof Duty.Assigning assigning ? assigning.rejoin() : Optional.empty();
+    }
+
+    /** Whether this node sends the subscriber messages. */
+    boolean sends() {
+        return !(duty instanceof Duty.Assigning);
     }
 }

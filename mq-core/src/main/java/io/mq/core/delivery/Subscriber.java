@@ -44,12 +44,8 @@ public interface Subscriber {
     /** Takes some or all of what is there; called only while {@link #isReady}. */
     PartitionSlice.Taken take(PartitionSlice slice);
 
-    /**
-     * What follows may come from this partition too.
-     *
-     * @param generation rises with each assignment of a partition in a consumer group
-     */
-    default void assigned(Topic topic, PartitionId partition, long generation, long offset) {}
+    /** What follows may come from this partition too. */
+    default void assigned(Tenure tenure) {}
 
     /**
      * Nothing more comes from this partition.

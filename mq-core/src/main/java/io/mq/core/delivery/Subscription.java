@@ -134,8 +134,11 @@ public final class Subscription {
             if (reader != null) {
                 reader.onGrowth(this::signal);
                 Map<PartitionId, PartitionReader> more = new LinkedHashMap<>(readers);
-                more.put(reader.partition(), reader);
-                subscriber.assigned(reader.topic(), reader.partition(), reader.generation(), reader.position());
+                PartitionReader replaced = more.put(reader.partition(), reader);
+                if (replaced != null) {
+                    replaced.stopWaiting(context.waiters());
+                }
+                subscriber.assigned(reader);
                 read(more);
             }
         } catch (IOException e) {

@@ -13,11 +13,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * All live subscriptions of a node: opens them, wires members of a group to it, and passes on what happens to topics.
@@ -38,6 +40,11 @@ public final class Subscriptions {
 
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
 
+    /** How many of them send messages, and how many only assign: a consumer that has both here counts once towards the limit. */
+    private final AtomicInteger sending = new AtomicInteger();
+
+    private final AtomicInteger assigning = new AtomicInteger();
+
     /** Why no subscription is taken any more; null while they are. */
     private volatile BrokerException closedFor;
 
@@ -47,19 +54,18 @@ public final class Subscriptions {
     /**
      * What is known of an open subscription.
      *
-     * @param home the name that says which node serves it
      * @param assigned how many partitions a reader of a whole topic has been given; negative for all others
      */
-    private record Live(String home, int topicId, StartPosition start, AtomicInteger assigned) {
+    private record Live(SubscribeRequest request, int topicId, AtomicInteger assigned) {
 
         private static final int NOT_GROWING = Integer.MIN_VALUE;
 
         static Live growing(Topic topic, SubscribeRequest request) {
-            return new Live(request.home(), topic.id(), request.start(), new AtomicInteger(0));
+            return new Live(request, topic.id(), new AtomicInteger(0));
         }
 
         static Live notGrowing(Topic topic, SubscribeRequest request) {
-            return new Live(request.home(), topic.id(), request.start(), new AtomicInteger(NOT_GROWING));
+            return new Live(request, topic.id(), new AtomicInteger(NOT_GROWING));
         }
     }
 
@@ -77,7 +83,7 @@ public final class Subscriptions {
         this.clock = clock;
         this.homes = homes;
         this.groups = new ConsumerGroups(
-                this::openingCommitted, starts, assigner, config.groupsMax(), config.groupMembersMax());
+                state, this::openingCommitted, starts, assigner, config.groupsMax(), config.groupMembersMax());
     }
 
     /**
@@ -87,31 +93,55 @@ public final class Subscriptions {
      *     another node serves this reader
      */
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
-        requireServed(request.home());
-        Topic topic = state.requireTopic(request.topic());
-        request.partition().ifPresent(partition -> Catalog.require(topic, partition));
-        requireRoom();
+        Topic topic = admit(request);
         return request.hasGroup() ? joinGroup(topic, request, subscriber) : read(topic, request, subscriber);
     }
 
-    private void requireServed(String home) {
-        Optional<BrokerException> reason = refusal(home);
+    /**
+     * Opens a feed; names in the request have been checked.
+     *
+     * @param catchUp completes when this node has applied what others have
+     * @throws BrokerException as {@link #subscribe} does
+     */
+    public Feed feed(
+            SubscribeRequest asked,
+            OptionalInt shard,
+            Subscriber subscriber,
+            Supplier<CompletableFuture<Void>> catchUp) {
+        SubscribeRequest request = asked.with(new Duty.Feeding(shard));
+        Topic topic = admit(request);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        Subscription subscription = open(Live.notGrowing(topic, request), subscriber, () -> ended.complete(null));
+        catchUp(topic, request, subscription);
+        return new Feed(state, topic, request.group(), shard, subscription, ended, catchUp);
+    }
+
+    private Topic admit(SubscribeRequest request) {
+        Optional<BrokerException> reason = refusal(request);
         if (reason.isPresent()) {
             throw reason.get();
         }
+        Topic topic = state.requireTopic(request.topic());
+        request.partition().ifPresent(partition -> Catalog.require(topic, partition));
+        requireRoom(counter(request).get());
+        return topic;
     }
 
-    private Optional<BrokerException> refusal(String home) {
+    private AtomicInteger counter(SubscribeRequest request) {
+        return request.sends() ? sending : assigning;
+    }
+
+    private Optional<BrokerException> refusal(SubscribeRequest request) {
         BrokerException forGood = closedFor;
-        return forGood == null ? homes.refusal(home) : Optional.of(forGood);
+        return forGood == null ? homes.refusal(request) : Optional.of(forGood);
     }
 
-    private void requireRoom() {
-        if (live.size() >= config.subscriptionsMax()) {
+    private void requireRoom(int open) {
+        if (open >= config.subscriptionsMax()) {
             throw BrokerException.of(
                             Reason.LIMIT_REACHED,
                             "there are %d subscriptions already; end some or raise mq.limits.subscriptions-max"
-                                    .formatted(live.size()),
+                                    .formatted(open),
                             Map.of(
                                     "limit",
                                     "mq.limits.subscriptions-max",
@@ -129,7 +159,7 @@ public final class Subscriptions {
         member.set(new GroupMember(
                 request.consumerId(), request.client(), clock.instant(), request.start(), subscription));
         try {
-            groups.join(request.group(), topic, member.get());
+            groups.join(request.group(), topic, member.get(), request.rejoin(), context.nanoTime());
         } catch (BrokerException e) {
             forget(subscription);
             throw e;
@@ -157,19 +187,23 @@ public final class Subscriptions {
             onEnded.run();
             forget(opened[0]);
         });
+        counter(reader.request).incrementAndGet();
         live.put(opened[0], reader);
         return opened[0];
     }
 
     private void forget(Subscription subscription) {
-        live.remove(subscription);
+        Live forgotten = live.remove(subscription);
+        if (forgotten != null) {
+            counter(forgotten.request).decrementAndGet();
+        }
         completeIfAllEnded();
     }
 
     /** Everything may have been ended, and the topic may have grown or gone, before the subscription was there to be told. */
     private void catchUp(Topic topic, SubscribeRequest request, Subscription subscription) {
         Optional<Topic> now = state.topic(topic.id());
-        Optional<BrokerException> reason = refusal(request.home());
+        Optional<BrokerException> reason = refusal(request);
         if (reason.isPresent()) {
             subscription.endLater(reason.get());
         } else if (now.isEmpty()) {
@@ -185,7 +219,7 @@ public final class Subscriptions {
                 reader.assigned.getAndAccumulate(topic.partitions(), (had, has) -> had < 0 ? had : Math.max(had, has));
         for (int partition = from; from >= 0 && partition < topic.partitions(); partition++) {
             // A partition that came later is read from its beginning: all of it arrived after the reader.
-            assign(subscription, topic, partition, from == 0 ? reader.start : StartPosition.EARLIEST);
+            assign(subscription, topic, partition, from == 0 ? reader.request.start() : StartPosition.EARLIEST);
         }
     }
 
@@ -289,7 +323,31 @@ public final class Subscriptions {
 
     /** Ends group members that take no messages, as configured; to be called regularly. */
     public void endStalled() {
-        groups.endStalled(config.stallTimeout());
+        live.forEach((subscription, reader) -> {
+            if (reader.request.hasGroup()
+                    && reader.request.sends()
+                    && subscription.stalledNanos() > config.stallTimeout().toNanos()) {
+                subscription.endLater(stalled(reader.request.consumerId()));
+            }
+        });
+    }
+
+    private BrokerException stalled(String consumerId) {
+        return BrokerException.of(
+                Reason.SUBSCRIBER_STALLED,
+                "consumer '%s' has taken no message for %s while some were waiting; subscribe again when it can, or raise mq.delivery.stall-timeout"
+                        .formatted(consumerId, config.stallTimeout()),
+                Map.of("consumer_id", consumerId));
+    }
+
+    /** Hands out the partitions of members that have not followed their group to this node; to be called regularly. */
+    public void endWaits() {
+        groups.endWaits(context.nanoTime());
+    }
+
+    /** Some node has begun a generation of a partition in a group. */
+    public void assigned(String group, PartitionId partition) {
+        groups.generationBegun(group, partition);
     }
 
     /** Ends everything, with this reason, and takes nothing new. */
@@ -301,7 +359,7 @@ public final class Subscriptions {
 
     /** Ends those that other nodes serve now; to be called when that may have changed. */
     public void endElsewhere() {
-        live.forEach((subscription, reader) -> homes.refusal(reader.home).ifPresent(subscription::endLater));
+        live.forEach((subscription, reader) -> homes.refusal(reader.request).ifPresent(subscription::endLater));
     }
 
     /** Completes when {@link #endAll} has told the last subscriber. */
@@ -328,8 +386,8 @@ public final class Subscriptions {
         return groups.describe(group);
     }
 
-    /** How many subscriptions are open. */
+    /** How many subscriptions are sent messages by this node. */
     public int count() {
-        return live.size();
+        return sending.get();
     }
 }

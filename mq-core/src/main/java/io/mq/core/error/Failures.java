@@ -11,4 +11,12 @@ public final class Failures {
     public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
+
+    /** @param what has failed, for a failure that is no refusal by itself */
+    public static BrokerException refusal(Throwable failure, String what) {
+        Throwable cause = cause(failure);
+        return cause instanceof BrokerException refusal
+                ? refusal
+                : BrokerException.caused(Reason.INTERNAL, what + ": " + cause, cause);
+    }
 }

@@ -23,6 +23,7 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.CreateTopicCommand.Created;
 import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.delivery.Feed;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
@@ -248,11 +249,25 @@ public final class Session {
     // --- messages out ---
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
+        requireConsumer(request);
+        return broker.consumers().subscribe(request, subscriber);
+    }
+
+    public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
+        requireConsumer(request);
+        return broker.consumers().feed(request, shard, subscriber);
+    }
+
+    public Topic consumedTopic(String name) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, name);
+        return broker.topics().describe(name).topic();
+    }
+
+    private void requireConsumer(SubscribeRequest request) {
         grant.require(Operation.CONSUME, Kind.TOPIC, request.topic());
         if (request.hasGroup()) {
             grant.require(Operation.CONSUME, Kind.GROUP, request.group());
         }
-        return broker.consumers().subscribe(request, subscriber);
     }
 
     /** A name for a consumer that has none. */
@@ -318,6 +333,12 @@ public final class Session {
             String group, String topic, int partition, long offset, String metadata, long generation) {
         grant.require(Operation.CONSUME, Kind.GROUP, group);
         return broker.groups().commit(group, topic, partition, offset, metadata, generation);
+    }
+
+    public CompletableFuture<Committed> commitFed(
+            String group, String topic, int partition, long offset, String metadata, long generation) {
+        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        return broker.groups().commitFed(group, topic, partition, offset, metadata, generation);
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {

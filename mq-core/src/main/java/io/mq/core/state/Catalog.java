@@ -155,7 +155,9 @@ public final class Catalog implements StatePart {
             return namesake.get();
         }
         namesake.ifPresent(this::delete);
-        return change(topic.with(Math.max(partitions, topic.partitions()), topic.config()), partitions);
+        // The shard may have been told of more partitions by a later command that came first.
+        Topic widest = partitions > topic.partitions() ? require(topic.id()) : topic;
+        return change(widest.with(widest.partitions(), topic.config()), partitions);
     }
 
     /** @param partitionsBefore how many it had */
@@ -190,7 +192,7 @@ public final class Catalog implements StatePart {
     @Override
     public void load(StateImage image) {
         nextId = image.nextTopicId();
-        image.rows(TOPICS).values().forEach(this::show);
+        Placements.topicsOf(image).forEach(this::show);
     }
 
     @Override

@@ -27,6 +27,7 @@ public final class GroupOffsets implements StatePart {
     public static final StateTable<GroupOffset.Key, GroupOffset> OFFSETS = new GroupOffsetRows();
 
     private final Logs logs;
+    private final GroupRecords records;
     private final Supplier<StateListener> listener;
 
     private final Map<String, Map<PartitionId, GroupOffset>> byGroup = new ConcurrentHashMap<>();
@@ -35,8 +36,9 @@ public final class GroupOffsets implements StatePart {
     /** Of partitions in which there is an offset. */
     private final Generations generations = new Generations();
 
-    GroupOffsets(Logs logs, Supplier<StateListener> listener) {
+    GroupOffsets(Logs logs, GroupRecords records, Supplier<StateListener> listener) {
         this.logs = logs;
+        this.records = records;
         this.listener = listener;
     }
 
@@ -85,7 +87,9 @@ public final class GroupOffsets implements StatePart {
             // The group was deleted since it was told to begin here.
             change(new GroupOffset(command.group(), command.partition(), log.start(), "", GroupOffset.NEVER));
         }
-        return generations.next(key, command.after());
+        long generation = generations.next(key, command.after());
+        listener.get().assigned(command.group(), command.partition());
+        return generation;
     }
 
     private Committed commit(CommitOffsetCommand command) {
@@ -133,6 +137,7 @@ public final class GroupOffsets implements StatePart {
     }
 
     private Boolean delete(DeleteGroupCommand command) {
+        records.delete(command.group());
         Map<PartitionId, GroupOffset> removed = byGroup.remove(command.group());
         if (removed == null) {
             return false;

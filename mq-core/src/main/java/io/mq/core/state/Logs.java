@@ -234,7 +234,7 @@ public final class Logs implements StatePart {
     /** @throws CorruptFileException where a log holds less than the checkpoint had forced */
     @Override
     public void load(StateImage image) throws IOException {
-        for (Topic topic : image.rows(Catalog.TOPICS).values()) {
+        for (Topic topic : Placements.topicsOf(image)) {
             open(topic, 0, image.rows(LOGS));
         }
     }

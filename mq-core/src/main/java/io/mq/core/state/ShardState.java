@@ -33,6 +33,7 @@ public final class ShardState implements StateMachine {
     private final ProducerStates producers;
     private final Logs logs;
     private final GroupOffsets offsets;
+    private final GroupRecords groups = new GroupRecords();
     private final FeatureLevel level = new FeatureLevel();
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
@@ -48,8 +49,8 @@ public final class ShardState implements StateMachine {
         producers = new ProducerStates(catalog);
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
-        offsets = new GroupOffsets(logs, () -> listener);
-        parts.addAll(List.of(catalog, offsets, producers, logs, level, access, keys));
+        offsets = new GroupOffsets(logs, groups, () -> listener);
+        parts.addAll(List.of(catalog, offsets, producers, logs, level, access, keys, groups, new Placements(level)));
         parts.forEach(part -> part.addRules(rules));
         rules.on(BarrierCommand.class, barrier -> true);
         rules.requireComplete();
@@ -81,7 +82,7 @@ public final class ShardState implements StateMachine {
         }
         // What had changed of all that is of no use to any checkpoint.
         parts.forEach(part -> part.takeChanges(new StateDelta.Builder()));
-        topics.forEach(listener::topicDeleted);
+        topics.forEach(listener::topicDiscarded);
     }
 
     /** Takes the state as another node's checkpoint has it, whose segments have been put in place. */
@@ -127,6 +128,10 @@ public final class ShardState implements StateMachine {
 
     public GroupOffsets offsets() {
         return offsets;
+    }
+
+    public GroupRecords groups() {
+        return groups;
     }
 
     public ProducerStates producers() {

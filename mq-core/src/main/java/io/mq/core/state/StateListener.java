@@ -32,9 +32,17 @@ public interface StateListener {
 
     void topicDeleted(Topic topic);
 
+    /** What this node has of the topic makes way for another node's state, in which the topic may well be. */
+    default void topicDiscarded(Topic topic) {
+        topicDeleted(topic);
+    }
+
     /** The log's start moved; files of it may have become obsolete. */
     void startAdvanced(SegmentLog log);
 
     /** A seek has moved what a group has committed in a partition. */
     void groupMoved(String group, PartitionId partition, long offset);
+
+    /** Some node has begun a generation of a partition in a group. */
+    default void assigned(String group, PartitionId partition) {}
 }

@@ -15,7 +15,9 @@ public final class StateTables {
             FeatureLevel.NUMBERS,
             AccessState.ENTRIES,
             TopicKeys.KEYS,
-            Generations.LATEST);
+            Generations.LATEST,
+            Placements.BY_TOPIC,
+            GroupRecords.GROUPS);
 
     private StateTables() {}
 }

@@ -134,6 +134,11 @@ public final class StateView {
                 .findFirst();
     }
 
+    /** The latest generation of a partition in a group that this node knows of; 0 for none. */
+    public long generation(String group, Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition)).offsets().generation(group, topic.partition(partition));
+    }
+
     /** All that a group has committed. */
     public Stream<GroupOffset> offsets(String group) {
         return shards.stream().flatMap(shard -> shard.offsets().of(group).stream());

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.GroupOffset;
+import io.mq.core.state.GroupRecords;
+import io.mq.core.state.Placements;
 import io.mq.core.state.ProducerSequences;
 import io.mq.core.state.ProducerSequences.Key;
 import io.mq.core.state.ProducerSequences.StoredBatch;
@@ -241,6 +244,23 @@ public abstract class CheckpointStoreContract {
                 Deltas.at(7, 2).with(a).with(a.partition(0), LogState.NEW).with(offset("g", a.partition(0), 1));
         store.save(everything.delta());
         assertSaved(everything);
+    }
+
+    @Test
+    void placementsAndGroupsAreKept() throws IOException {
+        StateImage image = StateImage.EMPTY
+                .with(
+                        Placements.BY_TOPIC,
+                        Map.of(
+                                1,
+                                new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
+                .with(
+                        GroupRecords.GROUPS,
+                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
+
+        store.replace(image);
+
+        assertThat(store.load()).isEqualTo(image);
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.command.SeekCommand.Target;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
@@ -50,6 +52,13 @@ class CommandCodecTest {
                 new CommitOffsetCommand("group", PARTITION, 42, "note", TIME),
                 new CommitOffsetCommand("group", PARTITION, 42, "note", TIME, OptionalLong.of(3)),
                 new AssignPartitionCommand("group", PARTITION, 1L << 50),
+                new PutGroupRecordCommand(new GroupRecord("group", GroupRecord.Kind.LOG, TIME)),
+                new DeleteGroupRecordCommand("group", TIME),
+                new PutTopicCommand(
+                        new Topic(9, "orders", 2, FULL_CONFIG, 4096, TIME, 3)
+                                .with(new Placement(
+                                        List.of(List.of(new Placement.Part(0, 2), new Placement.Part(70, 1))))),
+                        true),
                 new CommitOffsetCommand("g", new PartitionId(Integer.MAX_VALUE, 0), Long.MAX_VALUE, "", Instant.EPOCH),
                 new CommitOffsetCommand("g", PARTITION, -1, "日本 😀 \0", Instant.ofEpochMilli(-1)),
                 new CreateTopicCommand("orders", 3, TopicConfig.DEFAULTS, 4096, TIME),

@@ -118,6 +118,11 @@ final class DeliveryFixture {
             }
 
             @Override
+            public void assigned(String group, PartitionId partition) {
+                subscriptions.assigned(group, partition);
+            }
+
+            @Override
             public void startAdvanced(SegmentLog log) {}
         });
     }
@@ -149,7 +154,7 @@ final class DeliveryFixture {
         }
     }
 
-    private synchronized <R> R apply(Command<R> command) {
+    synchronized <R> R apply(Command<R> command) {
         R answer = state.apply(++index, command);
         state.reveal();
         return answer;
@@ -185,6 +190,18 @@ final class DeliveryFixture {
 
     void advanceStart(Topic topic, int partition, long start) {
         apply(new AdvanceLogStartCommand(topic.partition(partition), start));
+    }
+
+    /** Another node that takes itself for the home of all groups, and hears nothing of what happens in the logs. */
+    Subscriptions formerHome() {
+        return new Subscriptions(
+                new StateView(List.of(state)),
+                context,
+                new DeliveryConfig(STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX),
+                this::begin,
+                this::assign,
+                request -> Optional.empty(),
+                () -> NOW);
     }
 
     SegmentLog log(Topic topic, int partition) {

@@ -22,14 +22,17 @@ import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Target;
 import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
@@ -126,6 +129,11 @@ final class CommandMix {
                     random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(1 + random.nextInt(3)));
         } else if (dice < 35) {
             return new AssignPartitionCommand(anyGroup(), anyPartition(), random.nextInt(3));
+        } else if (dice < 36) {
+            Instant createdAt = Instant.ofEpochMilli(random.nextInt(2));
+            return random.nextBoolean()
+                    ? new PutGroupRecordCommand(new GroupRecord(anyGroup(), GroupRecord.Kind.LOG, createdAt))
+                    : new DeleteGroupRecordCommand(anyGroup(), createdAt);
         }
         if (dice < 40) {
             PartitionId partition = anyPartition();

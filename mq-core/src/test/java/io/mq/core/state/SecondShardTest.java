@@ -4,21 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.batch.Records;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.AdoptProducerCommand;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.Levels;
 import io.mq.core.command.OpenProducerCommand.Opened;
 import io.mq.core.command.PutTopicCommand;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +70,49 @@ class SecondShardTest {
         Topic orders = put(topic(4, "orders", 7));
         assertThat(held(orders)).containsExactly(0, 3, 6);
         assertThat(held(put(topic(5, "one", 1)))).isEmpty();
+    }
+
+    private StateImage checkpoint(InMemoryCheckpointStore store) throws IOException {
+        store.save(fixture.state().takeDelta(fixture.position()).orElseThrow());
+        return store.load();
+    }
+
+    @Test
+    void holdsWhatThePlacementSaysAlsoAfterARestart() throws IOException {
+        Placement placement = new Placement(Stream.of(0, 1, 1)
+                .map(shard -> List.of(new Placement.Part(0, shard)))
+                .toList());
+        Topic orders = topic(4, "orders", 3).with(placement);
+        fixture.state().beginWithNewestLevel();
+        fixture.applyAndReveal(StateFixture.journaled(new PutTopicCommand(orders, true)));
+        assertThat(held(orders)).containsExactly(1, 2);
+
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        StateImageCodec.encode(checkpoint(new InMemoryCheckpointStore()), new DataOutputStream(bytes));
+        fixture.close();
+        fixture = StateFixture.restore(
+                fixture.disk(),
+                StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))),
+                1);
+
+        assertThat(held(orders)).containsExactly(1, 2);
+        assertThat(fixture.state().catalog().find(4)).hasValue(orders);
+    }
+
+    @Test
+    void placementOfAnOlderTopicIsKeptOnceTheUpgradeHasEnded() throws IOException {
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        Topic orders = put(topic(4, "orders", 7));
+        StateImage older = checkpoint(store);
+        assertThat(older.tables()).doesNotContainKey(Placements.BY_TOPIC);
+        fixture.close();
+        fixture = StateFixture.restore(fixture.disk(), older, 1);
+
+        fixture.apply(new RaiseLevelCommand(Levels.SCALE_OUT));
+
+        assertThat(checkpoint(store).rows(Placements.BY_TOPIC)).containsOnly(Map.entry(4, orders.placement()));
+        fixture.apply(new DeleteTopicCommand(4));
+        assertThat(checkpoint(store).rows(Placements.BY_TOPIC)).isEmpty();
     }
 
     @Test

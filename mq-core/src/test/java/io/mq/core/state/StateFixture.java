@@ -5,6 +5,7 @@ import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
@@ -55,7 +56,7 @@ final class StateFixture {
         return restore(disk, image, 0);
     }
 
-    private static StateFixture restore(SimulatedDisk disk, StateImage image, int shard) throws IOException {
+    static StateFixture restore(SimulatedDisk disk, StateImage image, int shard) throws IOException {
         DataDirectory directory = DataDirectory.open(disk, Path.of("/mq"), () -> "n", NOW);
         LogStorage storage = LogStorage.on(disk, 8, 0);
         return new StateFixture(
@@ -117,6 +118,7 @@ final class StateFixture {
             Map<Long, ProducerState> producers,
             Map<ProducerSequences.Key, ProducerSequences> sequences,
             List<List<?>> access,
+            Set<GroupRecord> groups,
             Set<TopicKey> keys,
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
@@ -156,6 +158,7 @@ final class StateFixture {
                         state.access().policy().users(),
                         state.access().policy().tokens(),
                         state.access().policy().rules()),
+                state.groups().all().collect(Collectors.toSet()),
                 Set.copyOf(state.keys().all()),
                 state.keys().masterKeyId(),
                 segments);

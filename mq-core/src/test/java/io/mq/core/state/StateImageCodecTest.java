@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -117,10 +118,10 @@ class StateImageCodecTest {
     @Test
     void newerVersionIsRefused() throws IOException {
         byte[] bytes = encoded(StateImage.EMPTY);
-        bytes[3] = 6;
+        bytes[3] = 7;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessage("the state has version 6, this mq reads versions up to 5; update this node");
+                .withMessage("the state has version 7, this mq reads versions up to 6; update this node");
     }
 
     /** A node that knows no newer one may be the one that takes it. */
@@ -138,6 +139,16 @@ class StateImageCodecTest {
                 sealed.with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
         assertThat(encoded(assigned)[3]).isEqualTo((byte) 5);
         assertThat(decoded(encoded(assigned))).isEqualTo(assigned);
+        StateImage placed = assigned.with(
+                        Placements.BY_TOPIC,
+                        Map.of(
+                                1,
+                                new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
+                .with(
+                        GroupRecords.GROUPS,
+                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
+        assertThat(encoded(placed)[3]).isEqualTo((byte) 6);
+        assertThat(decoded(encoded(placed))).isEqualTo(placed);
     }
 
     /** From nodes that knew of one shard alone: the number behind each topic is missing. */

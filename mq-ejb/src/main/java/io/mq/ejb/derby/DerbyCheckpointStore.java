@@ -32,7 +32,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new NumberTable(),
             new AccessTable(),
             new TopicKeyTable(),
-            new GroupGenerationTable());
+            new GroupGenerationTable(),
+            new PlacementTable(),
+            new GroupRecordTable());
 
     private final Path directory;
     private final DerbyDatabase database;

@@ -1,0 +1,184 @@
+package io.mq.client;
+
+import io.mq.client.ConsumeMethod.Event;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeReady;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Position;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A consumer's stream to the leader of one shard: brings the messages of its partitions there, and takes their commits. With another
+ * leader it goes on behind what was received, and neither the application nor the group hears of it.
+ *
+ * <p>Confined to the loop, but for {@link #credit}.
+ */
+final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall> {
+
+    private final ConsumeLanes.Parts consumer;
+    private final Connection connection;
+    private final ConsumeInit init;
+    private final TakenCredit credit;
+    private final LastingStream<ConsumeCall> stream;
+    private final SilenceWatch silence;
+    private final Set<TopicPartition> partitions = new HashSet<>();
+
+    /** How many reads of a partition the open call has yet to answer: batches that come before belong to an earlier one. */
+    private final Map<TopicPartition, Integer> unanswered = new HashMap<>();
+
+    ConsumeLane(ConsumeLanes.Parts consumer, Connection connection, ConsumeInit init, TakenCredit credit) {
+        this.consumer = consumer;
+        this.connection = connection;
+        this.init = init;
+        this.credit = credit;
+        this.stream = new LastingStream<>(connection, this);
+        this.silence = new SilenceWatch(connection.loop(), stream);
+    }
+
+    void open() {
+        stream.start();
+    }
+
+    TakenCredit credit() {
+        return credit;
+    }
+
+    /** The call that the leader has taken, or null. */
+    ConsumeCall openCall() {
+        return stream.isOpen() ? stream.present() : null;
+    }
+
+    /** Asks for a partition that was assigned. */
+    void add(TopicPartition name) {
+        partitions.add(name);
+        if (stream.isOpen()) {
+            read(name);
+        }
+    }
+
+    private void read(TopicPartition name) {
+        Optional<Position> from = consumer.lock()
+                .get(() -> consumer.assignments().reading(name).map(partition -> {
+                    partition.expectRest();
+                    return partition.toPosition();
+                }));
+        from.ifPresent(position -> {
+            unanswered.merge(name, 1, Integer::sum);
+            stream.present().read(position);
+        });
+    }
+
+    /** Asks again for what was dropped. */
+    void fillHoles() {
+        if (stream.isOpen()) {
+            reading().stream()
+                    .filter(partition -> consumer.lock().get(() -> partition.hasHole))
+                    .forEach(partition -> read(partition.partition));
+            giveCredit();
+        }
+    }
+
+    /** Wants no more messages of a partition; its commits are still taken. */
+    void stop(AssignedPartition partition) {
+        if (stream.isOpen()) {
+            stream.present().release(partition);
+        }
+    }
+
+    /** @return whether it was the last one */
+    boolean remove(TopicPartition name) {
+        partitions.remove(name);
+        return partitions.isEmpty();
+    }
+
+    List<AssignedPartition> reading() {
+        return partitions.stream()
+                .flatMap(name -> consumer.assignments().reading(name).stream())
+                .toList();
+    }
+
+    void giveCredit() {
+        if (stream.isOpen()) {
+            credit.poll().ifPresent(stream.present()::send);
+        }
+    }
+
+    @Override
+    public ConsumeCall create() {
+        return ConsumeCall.create(connection, ConsumeMethod.DESCRIPTOR, this);
+    }
+
+    @Override
+    public void start(ConsumeCall call) {
+        call.start(init);
+    }
+
+    @Override
+    public void received(ConsumeCall from, Event event) {
+        if (from != stream.present()) {
+            return;
+        }
+        silence.heard();
+        ConsumeResponse response = event.response();
+        if (response == null) {
+            receive(event.batches());
+        } else if (response.hasReady()) {
+            stream.opened(() -> opened(response.getReady()));
+        } else if (response.hasAssigned()) {
+            TopicPartition name = new TopicPartition(
+                    response.getAssigned().getTopic(), response.getAssigned().getPartition());
+            unanswered.computeIfPresent(name, (same, reads) -> reads == 1 ? null : reads - 1);
+        } else if (response.hasCommitted()) {
+            consumer.session().committer().answered(response.getCommitted());
+        }
+    }
+
+    private void opened(ConsumeReady ready) {
+        silence.start(ready);
+        for (TopicPartition name : partitions) {
+            read(name);
+            consumer.session().committer().sendAgain(name);
+        }
+        stream.present().send(credit.begin(reading()));
+    }
+
+    private void receive(ReceivedBatches batches) {
+        if (unanswered.containsKey(batches.partition())) {
+            consumer.lock().run(() -> credit.takeInVain(batches));
+        } else {
+            consumer.buffer().receive(batches, credit);
+            consumer.session().progressed(batches.partition());
+        }
+        giveCredit();
+    }
+
+    @Override
+    public void ended(ConsumeCall from, MqException why) {
+        if (from != stream.present()) {
+            return;
+        }
+        if (why.reason().equals(Reasons.SUBSCRIBER_STALLED)) {
+            consumer.session().restart("other members are to have what this one leaves waiting");
+        } else if (Errors.isRetryable(why.code()) || stream.isSignInOver(why)) {
+            stream.lost(why);
+        } else {
+            consumer.session().shutDown(why);
+        }
+    }
+
+    @Override
+    public void interrupted() {
+        silence.stop();
+        unanswered.clear();
+    }
+
+    void close() {
+        silence.stop();
+        stream.close(Errors.closed("the stream"), true);
+    }
+}

@@ -1,0 +1,30 @@
+package io.mq.core.command;
+
+import io.mq.core.message.GroupRecord;
+import java.nio.ByteBuffer;
+
+/** Stores the record of a consumer group, in the place of one that it had; answers whether it had none. */
+public record PutGroupRecordCommand(GroupRecord group) implements Command<Boolean> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.PUT_GROUP_RECORD;
+    }
+
+    @Override
+    public int sizeInBytes() {
+        return Fields.sizeOf(group.name()) + Fields.sizeOf(group.kind().name()) + Fields.TIME_BYTES;
+    }
+
+    @Override
+    public void writeTo(ByteBuffer target) {
+        Fields.put(target, group.name());
+        Fields.put(target, group.kind().name());
+        Fields.put(target, group.createdAt());
+    }
+
+    static PutGroupRecordCommand read(ByteBuffer source) {
+        return new PutGroupRecordCommand(new GroupRecord(
+                Fields.text(source), GroupRecord.Kind.valueOf(Fields.text(source)), Fields.time(source)));
+    }
+}

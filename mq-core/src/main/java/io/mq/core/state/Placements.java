@@ -1,0 +1,76 @@
+package io.mq.core.state;
+
+import io.mq.core.command.Levels;
+import io.mq.core.message.Placement;
+import io.mq.core.message.Topic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Has checkpoints keep where the partitions of topics with several shards are. Older versions of mq know no such table, so
+ * placements wait here for the feature level.
+ */
+public final class Placements implements StatePart {
+
+    public static final StateTable<Integer, Placement> BY_TOPIC = new PlacementRows();
+
+    private final FeatureLevel level;
+    private final Map<Integer, Placement> unsaved = new HashMap<>();
+    private final TableChanges<Integer, Placement> changes = new TableChanges<>();
+
+    Placements(FeatureLevel level) {
+        this.level = level;
+    }
+
+    /** The topics of a checkpoint, each with the placement that is kept for it. */
+    static List<Topic> topicsOf(StateImage image) {
+        return image.rows(Catalog.TOPICS).values().stream()
+                .map(topic -> topic.with(image.rows(BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
+                .toList();
+    }
+
+    private boolean areKept() {
+        return level.level() >= Levels.SCALE_OUT;
+    }
+
+    @Override
+    public void addRules(Rules rules) {
+        // Placements come and go with their topics.
+    }
+
+    @Override
+    public void addPartitions(Topic topic, int firstPartition) {
+        if (topic.shards() > 1) {
+            unsaved.put(topic.id(), topic.placement());
+        }
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        unsaved.remove(topic.id());
+        if (topic.shards() > 1 && areKept()) {
+            changes.remove(topic.id());
+        }
+    }
+
+    @Override
+    public void load(StateImage image) {
+        image.rows(Catalog.TOPICS).values().forEach(topic -> addPartitions(topic, 0));
+        unsaved.keySet().removeAll(image.rows(BY_TOPIC).keySet());
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        if (areKept()) {
+            unsaved.forEach(changes::put);
+            unsaved.clear();
+        }
+        delta.add(BY_TOPIC, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        unsaved.clear();
+    }
+}

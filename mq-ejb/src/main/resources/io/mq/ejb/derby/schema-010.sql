@@ -1,0 +1,11 @@
+-- Where the partitions of a topic with several shards are, as io.mq.core.message.Placement writes it.
+CREATE TABLE topic_placement (
+  topic_id INT  NOT NULL PRIMARY KEY,
+  parts    BLOB NOT NULL
+);
+
+CREATE TABLE consumer_group (
+  group_name    VARCHAR(249) NOT NULL PRIMARY KEY,
+  kind          VARCHAR(16)  NOT NULL,
+  created_at_ms BIGINT       NOT NULL
+);

@@ -1,0 +1,60 @@
+package io.mq.grpc;
+
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.Feed;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.ConsumeInit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** The feeds of one consumer's call, one for each of its topics. Not thread-safe. */
+final class Feeds {
+
+    private final Session session;
+    private final String group;
+    private final OptionalInt shard;
+    private final Map<String, Feed> byTopic = new HashMap<>();
+
+    Feeds(Session session, ConsumeInit init) {
+        this.session = session;
+        this.group = init.getConsumerGroup();
+        this.shard = RequestAddress.shardOf(init);
+    }
+
+    Subscription open(SubscribeRequest request, Subscriber subscriber) {
+        Feed feed = session.feed(request, shard, subscriber);
+        byTopic.put(request.topic(), feed);
+        return feed.subscription();
+    }
+
+    Feed of(String topic) {
+        ConsumeMessages.require(byTopic.containsKey(topic), "topic", "must be one of the topics of init");
+        return byTopic.get(topic);
+    }
+
+    CompletableFuture<Committed> commit(ConsumeCommit commit) {
+        return session.commitFed(
+                group,
+                commit.getTopic(),
+                commit.getPartition(),
+                commit.getOffset(),
+                commit.getMetadata(),
+                commit.getGeneration());
+    }
+
+    void end(BrokerException reason) {
+        byTopic.values().forEach(feed -> feed.subscription().endLater(reason));
+    }
+
+    CompletableFuture<Void> ended() {
+        return CompletableFuture.allOf(
+                byTopic.values().stream().map(Feed::ended).toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,35 @@
+package io.mq.grpc;
+
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.LargeMessage;
+import java.util.concurrent.CompletableFuture;
+
+/** This node is the consumer's home, and sends it everything. */
+record HomeSupply(Session session, String group, String client) implements Supply {
+
+    @Override
+    public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
+        return session.subscribe(request, subscriber);
+    }
+
+    @Override
+    public CompletableFuture<Committed> commit(ConsumeCommit commit) {
+        return session.commit(
+                group,
+                commit.getTopic(),
+                commit.getPartition(),
+                commit.getOffset(),
+                commit.getMetadata(),
+                commit.getGeneration());
+    }
+
+    @Override
+    public void leftAfter(LargeMessage message) {
+        LargeMessages.report(message, session.stuckReaders(), group, client);
+    }
+}

@@ -1,0 +1,146 @@
+package io.mq.grpc;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.MessageQueueServiceGrpc;
+import java.io.Closeable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Brings consumers and their groups' homes together, whichever nodes those are. The Join calls of all stand-ins share their
+ * connections: they carry no messages, so none holds up another.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class Homes implements Closeable {
+
+    private final Broker broker;
+    private final Forwarding forwarding;
+    private final EventLoops loops;
+    private final ConsumeConfig config;
+    private final int callsPerConnectionMax;
+    private final Set<HomeLink> links = ConcurrentHashMap.newKeySet();
+
+    /** Guarded by {@code this}. Those that have calls. */
+    private final List<Connection> connections = new ArrayList<>();
+
+    private static final class Connection {
+        private final NodeAddresses node;
+        private final ManagedChannel channel;
+        private int calls;
+
+        Connection(NodeAddresses node, ManagedChannel channel) {
+            this.node = node;
+            this.channel = channel;
+        }
+    }
+
+    /** @param callsPerConnectionMax as this node has it: the others are taken to allow as many */
+    Homes(Broker broker, Forwarding forwarding, EventLoops loops, ConsumeConfig config, int callsPerConnectionMax) {
+        this.broker = broker;
+        this.forwarding = forwarding;
+        this.loops = loops;
+        this.config = config;
+        this.callsPerConnectionMax = callsPerConnectionMax;
+        broker.leaderships()
+                .forEach(shard -> shard.onChange(() -> links.forEach(link -> link.leadershipChanged(shard))));
+    }
+
+    /** How this node serves a consumer; to be asked on the thread that serves its call. */
+    Supply supply(Session session, ConsumeInit init, String client) {
+        if (init.hasShard()) {
+            return new ShardSupply(new Feeds(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
+        }
+        return broker.feedsConsumers()
+                ? new StandIn(this, session, init, client, loops.near())
+                : new HomeSupply(session, init.getConsumerGroup(), client);
+    }
+
+    Leadership of(ConsumeInit init) {
+        return broker.home(RequestAddress.of(init).home());
+    }
+
+    void add(HomeLink link) {
+        links.add(link);
+    }
+
+    void remove(HomeLink link) {
+        links.remove(link);
+    }
+
+    /** Serves a Join call. */
+    JoinStream serve(Session session, String client, StreamObserver<ConsumeResponse> answers) {
+        return new JoinStream(session, answers, config, client, broker::caughtUp, loops.near());
+    }
+
+    /**
+     * Makes a Join call for a client.
+     *
+     * @param node empty for this one
+     */
+    StreamObserver<ConsumeRequest> join(
+            Optional<NodeAddresses> node, Session session, String client, StreamObserver<ConsumeResponse> answers) {
+        if (node.isEmpty()) {
+            return serve(session, client, answers);
+        }
+        Metadata headers = new Metadata();
+        forwarding.sign(headers, session, Optional.of(client));
+        Connection connection = borrow(node.get());
+        return MessageQueueServiceGrpc.newStub(connection.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .join(new StreamObserver<>() {
+                    @Override
+                    public void onNext(ConsumeResponse response) {
+                        answers.onNext(response);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        giveBack(connection);
+                        answers.onError(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        giveBack(connection);
+                        answers.onCompleted();
+                    }
+                });
+    }
+
+    private synchronized Connection borrow(NodeAddresses node) {
+        Connection connection = connections.stream()
+                .filter(open -> open.node.equals(node) && open.calls < callsPerConnectionMax)
+                .findFirst()
+                .orElseGet(() -> new Connection(node, forwarding.connect(node, loops.near())));
+        if (connection.calls++ == 0) {
+            connections.add(connection);
+        }
+        return connection;
+    }
+
+    private synchronized void giveBack(Connection connection) {
+        if (--connection.calls == 0) {
+            connections.remove(connection);
+            connection.channel.shutdown();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        List.copyOf(connections).forEach(connection -> connection.channel.shutdownNow());
+    }
+}

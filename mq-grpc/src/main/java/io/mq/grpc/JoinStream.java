@@ -1,0 +1,226 @@
+package io.mq.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.delivery.Assignee;
+import io.mq.core.delivery.Duty;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.delivery.Tenure;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.session.Session;
+import io.mq.grpc.OwnedPartitions.Key;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Heartbeat;
+import io.mq.proto.LargeMessage;
+import io.mq.proto.Position;
+import io.mq.proto.Release;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * An open Join call, at the consumer's home: says which partitions are the consumer's, and hears how far it was sent them.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
+
+    private final Session session;
+    private final StreamObserver<ConsumeResponse> call;
+    private final ConsumeConfig config;
+    private final String client;
+    private final Supplier<CompletableFuture<Void>> catchUp;
+    private final Executor loop;
+
+    /** Guarded by {@code this}, with all that follows. */
+    private final List<Subscription> subscriptions = new ArrayList<>();
+
+    private final OwnedPartitions owned = new OwnedPartitions();
+    private final Map<Key, Tenure> tenures = new HashMap<>();
+
+    /** Null before the first request. */
+    private ConsumeInit init;
+
+    private Future<?> heartbeats = CompletableFuture.completedFuture(null);
+    private boolean hasEnded;
+
+    /**
+     * @param client the address of the consumer
+     * @param catchUp completes when this node has applied what others have
+     */
+    JoinStream(
+            Session session,
+            StreamObserver<ConsumeResponse> call,
+            ConsumeConfig config,
+            String client,
+            Supplier<CompletableFuture<Void>> catchUp,
+            Executor loop) {
+        this.call = call;
+        this.config = config;
+        this.client = client;
+        this.catchUp = catchUp;
+        this.loop = loop;
+        this.session = session.lasting(this::fail);
+    }
+
+    @Override
+    public void onNext(ConsumeRequest request) {
+        orFail(() -> handle(request));
+    }
+
+    private synchronized void orFail(Runnable step) {
+        try {
+            if (!hasEnded) {
+                step.run();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void handle(ConsumeRequest request) {
+        ConsumeMessages.require(
+                (init == null) == request.hasInit(), "init", "must be the first request of a stream, and come once");
+        switch (request.getRequestCase()) {
+            case INIT -> begin(request.getInit());
+            case RELEASE -> release(request.getRelease());
+            case PROGRESS -> progressed(request.getProgress());
+            case LARGE_MESSAGE -> leftAfter(request.getLargeMessage());
+            case CREDIT, COMMIT, READ, REQUEST_NOT_SET ->
+                throw ConsumeMessages.invalid(
+                        "request",
+                        "must be one of init, release, progress and large_message; the others belong to Consume");
+        }
+    }
+
+    private void begin(ConsumeInit asked) {
+        init = ConsumeMessages.named(asked, session);
+        List<SubscribeRequest> requests = ConsumeMessages.requests(init, client);
+        if (init.hasRejoin() || requests.get(0).start().equals(StartPosition.EARLIEST)) {
+            join(requests);
+            return;
+        }
+        // Where a partition ends is for its leader to say; while it has none, this node's replica has to do.
+        var unused = catchUp.get().whenCompleteAsync((done, failure) -> orFail(() -> join(requests)), loop);
+    }
+
+    private void join(List<SubscribeRequest> requests) {
+        Set<Integer> shards = new HashSet<>();
+        for (SubscribeRequest request : requests) {
+            subscriptions.add(session.subscribe(request.with(new Duty.Assigning(rejoin(request.topic()))), this));
+            Topic topic = session.consumedTopic(request.topic());
+            IntStream.range(0, topic.partitions()).map(topic::shardOf).forEach(shards::add);
+        }
+        call.onNext(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), shards.size()));
+        heartbeats = config.everyHeartbeat(() -> orFail(this::sendHeartbeat));
+    }
+
+    private Optional<Duty.Rejoin> rejoin(String topic) {
+        Map<Integer, Long> held = init.getRejoin().getHeldList().stream()
+                .filter(position -> position.getTopic().equals(topic))
+                .collect(Collectors.toMap(Position::getPartition, Position::getGeneration, Math::max));
+        return init.hasRejoin()
+                ? Optional.of(new Duty.Rejoin(held, init.getRejoin().getYields()))
+                : Optional.empty();
+    }
+
+    private void sendHeartbeat() {
+        boolean isDeaf = call instanceof ServerCallStreamObserver<?> socket && !socket.isReady();
+        if (!isDeaf) {
+            call.onNext(ConsumeResponse.newBuilder()
+                    .setHeartbeat(Heartbeat.getDefaultInstance())
+                    .build());
+        }
+    }
+
+    private void progressed(Position position) {
+        Key key = new Key(position.getTopic(), position.getPartition());
+        if (owned.has(key, position.getGeneration())) {
+            tenures.get(key).fed(position.getOffset());
+        }
+    }
+
+    private void leftAfter(LargeMessage message) {
+        if (tenures.containsKey(new Key(message.getTopic(), message.getPartition()))) {
+            LargeMessages.report(message, session.stuckReaders(), init.getConsumerGroup(), client);
+        }
+    }
+
+    private void release(Release release) {
+        release(new Key(release.getTopic(), release.getPartition()), release.getGeneration());
+    }
+
+    private void release(Key key, long generation) {
+        owned.release(key, generation).run();
+    }
+
+    @Override
+    public void assigned(Tenure tenure) {
+        orFail(() -> {
+            Key key = Key.of(tenure.topic(), tenure.partition());
+            owned.assigned(key, tenure.generation(), tenure.position());
+            tenures.put(key, tenure);
+            call.onNext(ConsumeMessages.assigned(tenure, tenure.earlier()));
+        });
+    }
+
+    /** A member that has ended releases nothing: it leaves with all that it has. */
+    @Override
+    public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
+        orFail(() -> {
+            Key key = Key.of(topic, partition);
+            owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> orFail(() -> release(key, generation))));
+            call.onNext(ConsumeMessages.revoked(topic, partition, generation));
+        });
+    }
+
+    @Override
+    public void end(BrokerException reason) {
+        fail(reason);
+    }
+
+    private void fail(Throwable reason) {
+        finish(() -> call.onError(StatusMapping.toException(reason)));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        cancelled();
+    }
+
+    void cancelled() {
+        finish(() -> {});
+    }
+
+    @Override
+    public void onCompleted() {
+        finish(call::onCompleted);
+    }
+
+    private synchronized void finish(Runnable lastWord) {
+        if (!hasEnded) {
+            hasEnded = true;
+            subscriptions.forEach(Subscription::cancel);
+            owned.end();
+            heartbeats.cancel(false);
+            session.close();
+            lastWord.run();
+        }
+    }
+}

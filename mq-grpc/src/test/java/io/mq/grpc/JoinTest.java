@@ -1,0 +1,118 @@
+package io.mq.grpc;
+
+import static io.mq.grpc.FailedCallAssert.assertThatEnd;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.error.Reason;
+import io.mq.proto.Assigned;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.OffsetRange;
+import io.mq.proto.Position;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.SeekRequest;
+import io.mq.proto.StartPosition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A consumer that is a member by one call and reads by another, as it does in a cluster. */
+class JoinTest {
+
+    private static final ConsumeInit MEMBER =
+            ConsumeInit.newBuilder().addTopics("t").setConsumerGroup("g").build();
+
+    @RegisterExtension
+    final ServerFixture server =
+            ServerFixture.with("mq.delivery.release-timeout=200ms", "mq.delivery.stall-timeout=2s");
+
+    @BeforeEach
+    void publish() {
+        server.createTopic("t", 1);
+        var unused = server.queue()
+                .publishBatch(PublishBatchRequest.newBuilder()
+                        .setTopic("t")
+                        .setBatch(ProducedBatches.of("a", "b", "c"))
+                        .build());
+    }
+
+    private Consumption join() throws InterruptedException {
+        Consumption member = Consumption.openJoin(server.calls());
+        assertThat(member.init(MEMBER).getShards()).isEqualTo(1);
+        return member;
+    }
+
+    private Consumption lane(int shard, Position.Builder from) {
+        Consumption lane = Consumption.open(server.calls());
+        lane.send(ConsumeRequest.newBuilder()
+                .setInit(MEMBER.toBuilder().setShard(shard))
+                .build());
+        lane.send(ConsumeRequest.newBuilder().setRead(from).build());
+        return lane;
+    }
+
+    private static Position.Builder at(long offset) {
+        return Position.newBuilder().setTopic("t").setGeneration(1).setOffset(offset);
+    }
+
+    @Test
+    void laneSendsFromWhereItIsAskedAndTakesCommitsUntilTheNextMemberComes() throws Exception {
+        Consumption first = join();
+        Assigned assigned = first.nextAssigned();
+        Consumption lane = lane(assigned.getShard(), at(1));
+        lane.credit(100, 1 << 20);
+        assertThat(lane.nextPayloads(2)).containsExactly("b", "c");
+        assertThat(lane.commit(assigned, 2).getCommittedOffset()).isEqualTo(2);
+        first.send(ConsumeRequest.newBuilder().setProgress(at(3)).build());
+        first.complete();
+
+        Assigned next = join().nextAssigned();
+
+        assertThat(next.getOffset()).isEqualTo(2);
+        assertThat(next.getSentBeforeList())
+                .extracting(OffsetRange::getEndOffset)
+                .containsExactly(3L);
+        assertThat(lane.commit(assigned, 3).getFailed().getReason()).isEqualTo("COMMIT_FENCED");
+    }
+
+    @Test
+    void memberThatDoesNotReleaseIsNotWaitedForForEver() throws Exception {
+        Consumption member = join();
+        long generation = member.nextAssigned().getGeneration();
+
+        var unused = server.queue()
+                .seek(SeekRequest.newBuilder()
+                        .setTopic("t")
+                        .setConsumerGroup("g")
+                        .setTo(StartPosition.newBuilder().setLatest(true))
+                        .build());
+
+        assertThat(member.nextRevoked().getGeneration()).isEqualTo(generation);
+        assertThat(member.nextAssigned().getOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void laneThatTakesNothingIsEnded() throws Exception {
+        assertThatEnd(lane(0, at(0)).awaitFailure()).hasReason(Reason.SUBSCRIBER_STALLED);
+    }
+
+    @Test
+    void whatCannotBeReadIsNamed() throws Exception {
+        assertThatEnd(lane(1, at(0)).awaitFailure()).names("shard");
+        assertThatEnd(lane(-1, at(0)).awaitFailure()).names("shard");
+        assertThatEnd(lane(0, at(-1)).awaitFailure()).names("read.offset");
+        assertThatEnd(lane(0, at(0).setTopic("other")).awaitFailure()).names("topic");
+        assertThatEnd(lane(0, at(0).setPartition(-1)).awaitFailure()).hasReason(Reason.PARTITION_NOT_FOUND);
+    }
+
+    @Test
+    void requestsOfTheOtherCallAreRefused() throws Exception {
+        Consumption member = join();
+        member.credit(1, 1);
+        Consumption whole = Consumption.join(server.calls(), "h", "c", "t");
+        whole.send(ConsumeRequest.newBuilder().setRead(at(0)).build());
+
+        assertThatEnd(member.awaitFailure()).hasText("belong to Consume");
+        assertThatEnd(whole.awaitFailure()).hasText("init.shard");
+    }
+}

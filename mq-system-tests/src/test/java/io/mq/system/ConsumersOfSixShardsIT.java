@@ -1,0 +1,113 @@
+package io.mq.system;
+
+import static io.mq.system.Tail.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.Partitioner;
+import io.mq.client.ConsumedMessage;
+import io.mq.client.Consumer;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqClient;
+import io.mq.client.Producer;
+import io.mq.proto.GroupPartition;
+import io.mq.proto.Message;
+import io.mq.proto.SubscribeRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsumersOfSixShardsIT extends ConsumersContract {
+
+    private static final int SHARDS = 6;
+    private static final int LEADS_NOTHING = 2;
+
+    @Override
+    Servers start(Path directory) throws IOException {
+        return Servers.cluster(directory, SHARDS);
+    }
+
+    private double delivered(int node) throws IOException, InterruptedException {
+        String metric = "mq_topic_delivered_messages_total{topic=\"%s\"} ".formatted(name);
+        return servers.rest(node)
+                .get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(metric))
+                .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
+                .sum();
+    }
+
+    @Test
+    void javaConsumerIsSentEachPartitionByItsLeader() {
+        publishToEach(0, 1);
+        try (MqClient client = servers.javaClient(LEADS_NOTHING);
+                Consumer consumer =
+                        client.consumer(ConsumerConfig.group(name, name).build())) {
+            poll(PARTITIONS, consumer);
+
+            soon().untilAsserted(() -> assertThat(List.of(delivered(0), delivered(1), delivered(2)))
+                    .containsExactly(3.0, 3.0, 0.0));
+            soon().untilAsserted(() -> assertThat(describe(0, name).getPartitionsList())
+                    .extracting(GroupPartition::getPosition)
+                    .containsOnly(1L));
+        }
+    }
+
+    /** Names of groups, one at home in each shard. */
+    private static List<String> groups(String prefix) {
+        return IntStream.range(0, SHARDS)
+                .mapToObj(shard -> IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> prefix + i)
+                        .filter(group -> Partitioner.homeOf(group, SHARDS) == shard)
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
+    }
+
+    /** Nothing is committed, so a partition that was assigned anew would begin with its first message. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void lossOfANodeEndsNoOtherNodesStreamAndHasNothingSentAgain() {
+        List<Tail<SubscribeRequest, Message>> subscribers = groups("plain").stream()
+                .map(group -> Tail.subscribe(
+                        servers.client(LEADS_NOTHING),
+                        SubscribeRequest.newBuilder().setTopic(name).setConsumerGroup(group)))
+                .toList();
+        try (MqClient client = servers.javaClient(LEADS_NOTHING);
+                Producer producer = client.producer(name)) {
+            List<Consumer> consumers = groups("java").stream()
+                    .map(group -> client.consumer(
+                            ConsumerConfig.group(group, name).manualCommit().build()))
+                    .toList();
+            publishToEach(0, 1);
+            subscribers.forEach(subscriber -> subscriber.atLeast(PARTITIONS));
+            consumers.forEach(consumer -> poll(PARTITIONS, consumer));
+
+            servers.kill(0);
+            for (String group : Stream.concat(groups("plain").stream(), groups("java").stream())
+                    .toList()) {
+                soon().ignoreExceptions()
+                        .until(() -> describe(1, group).getMembers(0).getPartitionsCount() == PARTITIONS);
+            }
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                producer.send(io.mq.client.Message.of(new byte[1]).toPartition(partition))
+                        .join();
+            }
+
+            subscribers.forEach(subscriber -> assertOffsetsOfEachPartition(
+                    subscriber.atLeast(2 * PARTITIONS), Message::getPartition, Message::getOffset, 0L, 1L));
+            for (Consumer consumer : consumers) {
+                assertOffsetsOfEachPartition(
+                        poll(PARTITIONS, consumer), ConsumedMessage::partition, ConsumedMessage::offset, 1L);
+                consumer.commitSync();
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.mq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Message;
+import io.mq.proto.SubscribeRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.awaitility.core.ConditionFactory;
+
+/** An open call that the server sends on: keeps what it is sent, and how it ends. */
+final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
+
+    static final Duration SOON = Duration.ofSeconds(30);
+
+    private final List<A> received = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Status> end = new CompletableFuture<>();
+    private ClientCallStreamObserver<Q> call;
+
+    static ConditionFactory soon() {
+        return await().atMost(SOON).pollInterval(Duration.ofMillis(10));
+    }
+
+    static Tail<SubscribeRequest, Message> subscribe(TestClient client, SubscribeRequest.Builder request) {
+        Tail<SubscribeRequest, Message> tail = new Tail<>();
+        client.async().subscribe(request.build(), tail);
+        return tail;
+    }
+
+    /** Returns when the server is ready. */
+    static Tail<ConsumeRequest, ConsumeResponse> consume(TestClient client, ConsumeInit.Builder init) {
+        Tail<ConsumeRequest, ConsumeResponse> tail = new Tail<>();
+        client.async()
+                .consume(tail)
+                .onNext(ConsumeRequest.newBuilder().setInit(init).build());
+        assertThat(tail.atLeast(1).get(0).hasReady()).isTrue();
+        return tail;
+    }
+
+    void send(Q request) {
+        call.onNext(request);
+    }
+
+    List<A> atLeast(int count) {
+        return atLeast(count, any -> true);
+    }
+
+    /** Waits until so many of a kind have come, and answers all that have. */
+    List<A> atLeast(int count, Predicate<A> kind) {
+        soon().untilAsserted(() -> assertThat(List.copyOf(received))
+                .as("the call's end: %s", end.getNow(null))
+                .filteredOn(kind)
+                .hasSizeGreaterThanOrEqualTo(count));
+        return received.stream().filter(kind).toList();
+    }
+
+    Status awaitEnd() {
+        soon().until(end::isDone);
+        return end.join();
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<Q> stream) {
+        call = stream;
+    }
+
+    @Override
+    public void onNext(A answer) {
+        received.add(answer);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        end.complete(Status.fromThrowable(failure));
+    }
+
+    @Override
+    public void onCompleted() {
+        end.complete(Status.OK);
+    }
+
+    @Override
+    public void close() {
+        call.cancel("the test is through with it", null);
+    }
+}
