@@ -77,6 +77,14 @@ public final class ChaosCommand implements Callable<Integer> {
     private int shards;
 
     @Option(
+            names = "--groups",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "With --nodes: more consumer groups, whose members come and go; none may miss a message or get one again that it has committed. Producers then send some 80 messages a second. Default: 0.")
+    private int groups;
+
+    @Option(
             names = "--faults",
             paramLabel = "FAULT",
             split = ",",
@@ -171,6 +179,9 @@ public final class ChaosCommand implements Callable<Integer> {
             throw bad("--upgrade-from=%s: give the file mq-server.jar of a released version, and --nodes 3 as well"
                     .formatted(released));
         }
+        if (groups < 0 || (nodes == 1 && groups > 0)) {
+            throw bad("--groups=%d: give 0 or more, and --nodes 3 as well".formatted(groups));
+        }
         if (released != null && isSecured) {
             throw bad("--secure is for this version alone, --upgrade-from begins with another; give one of them");
         }
@@ -201,6 +212,9 @@ public final class ChaosCommand implements Callable<Integer> {
                     .with(settings);
             if (isSecured) {
                 run.secured();
+            }
+            if (groups > 0) {
+                run.withChangingGroups(groups);
             }
             ClusterReport report = (released == null ? run : run.upgradingFrom(released)).run();
             System.out.println(isJsonWanted ? report.toJson() : report.toTable());

@@ -89,6 +89,7 @@ public final class ClusterRun {
     private Optional<Path> released = Optional.empty();
 
     private boolean isSecured;
+    private int changingGroups;
     private Map<String, String> settings = Map.of();
 
     private int done;
@@ -128,7 +129,14 @@ public final class ClusterRun {
      */
     public ClusterRun upgradingFrom(Path jar) {
         released = Optional.of(jar);
-        workload = Workload.ofAnUpgrade(seed);
+        workload = Workload.light(seed);
+        return this;
+    }
+
+    /** Has so many more consumer groups read, whose members come and go, and as few messages sent as all keep up with. */
+    public ClusterRun withChangingGroups(int count) {
+        changingGroups = count;
+        workload = Workload.light(seed);
         return this;
     }
 
@@ -200,6 +208,7 @@ public final class ClusterRun {
         try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
             workload.create(connection);
         }
+        workload.addChangingGroups(changingGroups, addresses(cluster.nodes()), cluster.login(), findings);
         FaultDice dice = new FaultDice(cluster, kinds, random);
         for (int round = 1; round <= rounds; round++) {
             if (round == 1 && released.isPresent()) {
@@ -256,7 +265,7 @@ public final class ClusterRun {
         soundNodes.removeAll(fault.victims());
         List<String> sound = soundNodes.isEmpty() ? all : addresses(soundNodes);
         workload.resume(all, cluster.login());
-        if (released.isPresent()) {
+        if (released.isPresent() || changingGroups > 0) {
             workload.keepUp(all, cluster.login());
         }
         int next = 0;
@@ -393,6 +402,9 @@ public final class ClusterRun {
 
     private void end(Cluster cluster) throws IOException, InterruptedException, StuckException {
         workload.end(findings);
+        if (changingGroups > 0) {
+            progress.printf("partitions were assigned %,d times to members that come and go%n", workload.assignments());
+        }
         workload.groups().forEach(group -> group.findSkipped(findings));
         for (Node node : cluster.nodes()) {
             check(cluster, node, true);

@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +19,9 @@ final class GroupLedger {
         private long skipped;
         private long committedAcknowledged;
         private long committedAttempted;
+
+        /** Offsets that a member has read and committed. */
+        private final BitSet finished = new BitSet();
     }
 
     GroupLedger(String group, int partitions) {
@@ -46,6 +50,17 @@ final class GroupLedger {
             long skipped = partitions.get(i).skipped;
             findings.lost(skipped, "partition %d: %s was not sent %d messages".formatted(i, group, skipped));
         }
+    }
+
+    /** A member has read and committed [from, to) under one assignment: no other can have done the same with any of them. */
+    synchronized void finished(int partition, long from, long to, Findings findings) {
+        BitSet finished = partitions.get(partition).finished;
+        int again = finished.nextSetBit(Math.toIntExact(from));
+        if (again >= 0 && again < to) {
+            findings.reordered(
+                    "partition %d: %s was sent %d again after it was committed".formatted(partition, group, again));
+        }
+        finished.set(Math.toIntExact(from), Math.toIntExact(to));
     }
 
     synchronized void commitAttempted(int partition, long offset) {

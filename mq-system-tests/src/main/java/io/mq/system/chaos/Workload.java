@@ -9,12 +9,17 @@ import io.mq.proto.TopicConfig;
 import io.mq.system.process.Login;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Producers, consumers, and what each partition has promised them. */
 final class Workload {
@@ -56,8 +61,11 @@ final class Workload {
      */
     private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
 
-    /** Versions are exchanged within minutes, in which retention is to delete nothing: it would not be checked. */
-    private static final Pace UPGRADE_PACE = new Pace(1, Duration.ofMillis(50));
+    /** Such that retention deletes nothing that a group has yet to read, or a check, in rounds that take minutes. */
+    private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
+
+    /** Each of these messages takes an agreement of its own, which costs as much as a burst of the others. */
+    private static final Pace LIGHT_SERIAL_PACE = new Pace(1, Duration.ofMillis(150));
 
     /** An election takes a second, and several in a row take many. */
     private static final Patience PATIENCE = new Patience(Duration.ofSeconds(60));
@@ -99,6 +107,7 @@ final class Workload {
     private final GroupLedger lastingGroup;
 
     private final GroupConsumer watcher;
+    private final Map<GroupLedger, ChangingGroup> changing = new LinkedHashMap<>();
     private final List<Sending> partitions;
     private final Pace numberedPace;
     private final long seed;
@@ -144,9 +153,9 @@ final class Workload {
         return new Workload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
     }
 
-    /** As much as a cluster takes for as long as its version is exchanged. */
-    static Workload ofAnUpgrade(long seed) {
-        return new Workload(seed, OF_A_CLUSTER, UPGRADE_PACE, UPGRADE_PACE, UPGRADE_PACE);
+    /** As much as all consumer groups keep up with. */
+    static Workload light(long seed) {
+        return new Workload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
     }
 
     /** Those that send one message after the other; they are among {@link #clients}, too. */
@@ -209,9 +218,30 @@ final class Workload {
         }
     }
 
+    /** Has so many more groups read whose members come and go; the first has one that uses {@code Subscribe}, too. */
+    void addChangingGroups(int count, List<String> addresses, Login login, Findings findings) {
+        for (int i = 0; i < count; i++) {
+            GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
+            List<String> inTurn = new ArrayList<>(addresses);
+            Collections.rotate(inTurn, i);
+            changing.put(ledger, ChangingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
+            if (i == 0) {
+                clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
+            }
+        }
+    }
+
+    /** How often members that come and go were given a partition. */
+    long assignments() {
+        return changing.values().stream().mapToLong(ChangingGroup::assignments).sum();
+    }
+
     /** What was sent to each group; none where they need not keep up with the producers. */
     List<GroupLedger> groups() {
-        return lasting == null ? List.of() : List.of(group, watchingGroup, lastingGroup);
+        return lasting == null
+                ? List.of()
+                : Stream.concat(Stream.of(group, watchingGroup, lastingGroup), changing.keySet().stream())
+                        .toList();
     }
 
     FailedCalls failedCalls() {
@@ -225,6 +255,7 @@ final class Workload {
 
     /** Ends what lives longer than the server; before the last check, while the server is there. */
     void end(Findings findings) {
+        changing.values().forEach(ChangingGroup::close);
         if (lasting != null) {
             lasting.close();
             lasting.failure().ifPresent(failure -> findings.lost(1, "a consumer reads no more: " + failure));
