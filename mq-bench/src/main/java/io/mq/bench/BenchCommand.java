@@ -2,7 +2,9 @@ package io.mq.bench;
 
 import io.mq.bench.echo.StreamCommand;
 import io.mq.bench.echo.UnaryCommand;
+import io.mq.bench.groups.ClustersCommand;
 import io.mq.bench.groups.GroupsCommand;
+import io.mq.bench.groups.MembersCommand;
 import io.mq.bench.latency.LatencyCommand;
 import io.mq.bench.load.ConsumeCommand;
 import io.mq.bench.load.MixedCommand;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Option;
             ScaleCommand.class,
             SecurityCommand.class,
             GroupsCommand.class,
+            MembersCommand.class,
+            ClustersCommand.class,
             PeersCommand.class,
             ChartCommand.class,
             MicroCommand.class

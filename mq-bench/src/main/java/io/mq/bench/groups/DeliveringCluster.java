@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -29,9 +30,9 @@ import java.util.concurrent.Executors;
 /** Three nodes with messages that consumer groups read again and again. */
 final class DeliveringCluster implements Closeable {
 
-    private static final String TOPIC = "bench-groups";
+    static final String TOPIC = "bench-groups";
     private static final int NODES = 3;
-    private static final int PARTITIONS = 6;
+    static final int PARTITIONS = 6;
 
     /** Six application servers that boot at once take minutes on two cores. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
@@ -63,10 +64,16 @@ final class DeliveringCluster implements Closeable {
     }
 
     static DeliveringCluster start(int shards) throws IOException, InterruptedException {
+        return start(shards, Optional.empty());
+    }
+
+    /** @param jar of another version's server */
+    static DeliveringCluster start(int shards, Optional<Path> jar) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("mq-bench-groups");
         ServerOptions options = ServerOptions.in(directory).with("mq.cluster.shards", Integer.toString(shards));
-        DeliveringCluster started =
-                new DeliveringCluster(directory, Cluster.launch(options, new LoopbackNetwork(), NODES, Set.of()));
+        DeliveringCluster started = new DeliveringCluster(
+                directory,
+                Cluster.launch(jar.map(options::withJar).orElse(options), new LoopbackNetwork(), NODES, Set.of()));
         try {
             started.cluster.awaitReady(READY_LIMIT);
             return started;
@@ -77,24 +84,27 @@ final class DeliveringCluster implements Closeable {
     }
 
     /** A client that asks the nodes in another order than the one before. */
-    private MqClient client(int number) {
+    MqClient client(int number) {
         List<String> addresses =
                 new ArrayList<>(cluster.nodes().stream().map(Node::grpcAddress).toList());
         Collections.rotate(addresses, number);
         return MqClient.forAddresses(addresses).build();
     }
 
-    void publish(int messages, int bytes) {
+    /** Answers how many messages were stored a second. */
+    double publish(int messages, int bytes) {
+        stored += messages;
         try (MqClient client = client(0)) {
             client.admin().createTopic(TOPIC, PARTITIONS).join();
             try (Producer producer = client.producer(TOPIC)) {
+                long start = System.nanoTime();
                 for (int i = 0; i < messages; i++) {
                     var unused = producer.send(Message.of(new byte[bytes]));
                 }
                 producer.flush();
+                return messages / ((System.nanoTime() - start) / 1e9);
             }
         }
-        stored = messages;
     }
 
     /** Has new groups read everything at the same time; answers how many messages they got a second. */
@@ -127,6 +137,22 @@ final class DeliveringCluster implements Closeable {
                 }
             }
         }
+    }
+
+    /** kill -9 of the node that leads the first shard. */
+    Node killLeader() {
+        Node leader = cluster.leader().orElseThrow();
+        leader.kill();
+        return leader;
+    }
+
+    void restart(Node node) throws IOException, InterruptedException, StuckException {
+        cluster.start(node);
+        cluster.awaitReady(READY_LIMIT);
+    }
+
+    long residentMegabytesMax() {
+        return cluster.residentMegabytesMax();
     }
 
     /** What each node has done since the warm-up. */

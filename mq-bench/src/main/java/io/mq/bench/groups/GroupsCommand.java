@@ -103,6 +103,9 @@ public final class GroupsCommand implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         for (int i = 0; i < work.size(); i++) {
             figures.put("n%d_share".formatted(i + 1), shares.get(i));
+            figures.put(
+                    "n%d_bytes_per_message".formatted(i + 1),
+                    work.get(i).bytes() / Math.max(1, work.get(i).messages()));
             figures.put("n%d_cpu_us_per_message".formatted(i + 1), micros.get(i));
         }
         return figures;

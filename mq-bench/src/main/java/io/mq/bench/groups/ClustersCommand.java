@@ -1,0 +1,148 @@
+package io.mq.bench.groups;
+
+import io.mq.bench.compare.Comparison;
+import io.mq.bench.compare.Comparison.Medians;
+import io.mq.bench.compare.Comparison.Side;
+import io.mq.bench.compare.Median;
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.system.cluster.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What shards cost a cluster, or a version. */
+@Command(
+        name = "clusters",
+        description = {
+            "Three nodes in turns with three of one shard, which may be of another version: publishing and delivery of 1 KiB,",
+            "delay at 200 messages a second, memory, and the delay that kill -9 of a leader makes."
+        },
+        sortOptions = false)
+public final class ClustersCommand implements Callable<Integer> {
+
+    private static final int MESSAGES = 60_000;
+    private static final int BYTES = 1024;
+    private static final int GROUPS = 3;
+    private static final Duration WARM_UP = Duration.ofSeconds(1);
+    private static final Duration FLOW = Duration.ofSeconds(4);
+
+    @Option(
+            names = "--shards",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "1",
+            description = "Of the cluster that is measured. Default: 1.")
+    private int shards;
+
+    @Option(
+            names = "--beside",
+            paramLabel = "JAR",
+            description = "The server of the other cluster. Default: this version's.")
+    private Optional<Path> beside = Optional.empty();
+
+    @Option(
+            names = "--rounds",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "5",
+            description = "Of both clusters in turn, after one to warm up. Default: 5.")
+    private int rounds;
+
+    @Option(
+            names = "--kills",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "3",
+            description = "Of a leader in each cluster. Default: 3.")
+    private int kills;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    private interface Measurement {
+        double of(DeliveringCluster cluster) throws IOException, InterruptedException;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("workload", "clusters");
+        try (DeliveringCluster reference = DeliveringCluster.start(1, beside);
+                DeliveringCluster measured = DeliveringCluster.start(shards)) {
+            figures.put("published_per_s", compare(measured, reference, cluster -> cluster.publish(MESSAGES, BYTES)));
+            figures.put("delivered_per_s", compare(measured, reference, cluster -> cluster.deliver(GROUPS)));
+            figures.put("p99_ms", compare(measured, reference, ClustersCommand::p99));
+            figures.put("rss_mib_max", beside((double) measured.residentMegabytesMax(), (double)
+                    reference.residentMegabytesMax()));
+            List<DoubleSummaryStatistics> ofMeasured = new ArrayList<>();
+            List<DoubleSummaryStatistics> ofReference = new ArrayList<>();
+            for (int i = 0; i < kills; i++) {
+                ofMeasured.add(gaps(measured));
+                ofReference.add(gaps(reference));
+            }
+            figures.put("gap_ms", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMax));
+            figures.put("gap_ms_of_best_partition", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMin));
+        }
+        output.print(figures, System.out);
+        return 0;
+    }
+
+    private Map<String, Object> compare(
+            DeliveringCluster measured, DeliveringCluster reference, Measurement measurement) throws Exception {
+        Medians medians = new Comparison(
+                        new Side("measured", () -> measurement.of(measured)),
+                        new Side("reference", () -> measurement.of(reference)),
+                        line -> {})
+                .run(rounds);
+        return beside(medians.measured(), medians.reference());
+    }
+
+    private static <T> Map<String, Object> beside(List<T> measured, List<T> reference, Function<T, Double> figure) {
+        return beside(
+                Median.of(measured.stream().map(figure).toList()),
+                Median.of(reference.stream().map(figure).toList()));
+    }
+
+    private static Map<String, Object> beside(double measured, double reference) {
+        return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", measured / reference));
+    }
+
+    private static double p99(DeliveringCluster cluster) throws IOException, InterruptedException {
+        try (Flow flow = new Flow(cluster.client(0))) {
+            flow.run(WARM_UP);
+            List<Double> delays =
+                    flow.run(FLOW).stream().flatMap(List::stream).sorted().toList();
+            return delays.get(delays.size() * 99 / 100);
+        }
+    }
+
+    /** The longest delay of each partition after a kill. */
+    private DoubleSummaryStatistics gaps(DeliveringCluster cluster) throws Exception {
+        Node killed;
+        List<Double> gaps;
+        try (Flow flow = new Flow(cluster.client(0))) {
+            flow.run(FLOW);
+            killed = cluster.killLeader();
+            gaps = flow.run(FLOW).stream().map(Collections::max).toList();
+        }
+        output.progress(System.out)
+                .accept("gap of each partition, ms: "
+                        + gaps.stream().map(Math::round).toList());
+        cluster.restart(killed);
+        return gaps.stream().mapToDouble(gap -> gap).summaryStatistics();
+    }
+}

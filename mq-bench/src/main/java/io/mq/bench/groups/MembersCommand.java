@@ -1,0 +1,155 @@
+package io.mq.bench.groups;
+
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqClient;
+import io.mq.client.RebalanceListener;
+import io.mq.client.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What the loss of a node does to many members. */
+@Command(
+        name = "members",
+        description =
+                "Three nodes with many consumer groups lose one by kill -9: how long until each group has all members again and each partition an owner.",
+        sortOptions = false)
+public final class MembersCommand implements Callable<Integer> {
+
+    /** With their lanes, they have fewer calls than one connection may. */
+    private static final int MEMBERS_PER_CLIENT = 250;
+
+    private static final int ASKED_AT_ONCE = 100;
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @Option(
+            names = "--groups",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "1000",
+            description = "All of one topic with six partitions. Default: 1000.")
+    private int groups;
+
+    @Option(
+            names = "--members",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "10",
+            description = "Of each group. Default: 10.")
+    private int members;
+
+    @Option(
+            names = "--shards",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "6",
+            description = "Of the cluster. Default: 6.")
+    private int shards;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    private final List<MqClient> clients = new ArrayList<>();
+    private final AtomicLong assignments = new AtomicLong();
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("workload", "members");
+        try (DeliveringCluster cluster = DeliveringCluster.start(shards)) {
+            try {
+                cluster.publish(DeliveringCluster.PARTITIONS, 1);
+                figures.put("rss_mib_max_without", cluster.residentMegabytesMax());
+                join(cluster);
+                awaitSettled();
+                figures.put("looking_alone_ms", awaitSettled());
+                figures.put("rss_mib_max", cluster.residentMegabytesMax());
+                assignments.set(0);
+                cluster.killLeader();
+                figures.put("settled_after_ms", awaitSettled());
+                figures.put("partitions_assigned_anew", assignments.get());
+                figures.put("rss_mib_max_after", cluster.residentMegabytesMax());
+            } finally {
+                clients.forEach(MqClient::close);
+            }
+        }
+        output.print(figures, System.out);
+        return 0;
+    }
+
+    private void join(DeliveringCluster cluster) {
+        RebalanceListener counting = new RebalanceListener() {
+            @Override
+            public void assigned(TopicPartition partition) {
+                assignments.incrementAndGet();
+            }
+        };
+        for (int i = 0; i < groups * members; i++) {
+            if (i % MEMBERS_PER_CLIENT == 0) {
+                clients.add(cluster.client(clients.size()));
+            }
+            clients.get(clients.size() - 1)
+                    .consumer(ConsumerConfig.group(name(i / members), DeliveringCluster.TOPIC)
+                            .rebalanceListener(counting)
+                            .build())
+                    .listen(message -> {});
+        }
+    }
+
+    private static String name(int group) {
+        return "group-" + group;
+    }
+
+    /** Answers after how many milliseconds each group was seen settled. */
+    private long awaitSettled() throws TimeoutException {
+        long start = System.nanoTime();
+        Deque<String> unsettled = IntStream.range(0, groups)
+                .mapToObj(MembersCommand::name)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!unsettled.isEmpty()) {
+            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+                throw new TimeoutException("%d groups have not settled after %s".formatted(unsettled.size(), PATIENCE));
+            }
+            Map<String, CompletableFuture<Boolean>> looks = Stream.generate(unsettled::poll)
+                    .limit(Math.min(ASKED_AT_ONCE, unsettled.size()))
+                    .collect(Collectors.toMap(group -> group, this::isSettled));
+            looks.values().removeIf(CompletableFuture::join);
+            if (unsettled.addAll(looks.keySet())) {
+                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            }
+        }
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+    }
+
+    private CompletableFuture<Boolean> isSettled(String group) {
+        return clients.get(0)
+                .admin()
+                .describeGroup(group)
+                .thenApply(info -> info.members().stream()
+                        .mapToInt(member -> member.partitions().size())
+                        .summaryStatistics())
+                .handle((shares, failure) -> failure == null
+                        && shares.getCount() == members
+                        && shares.getSum() == DeliveringCluster.PARTITIONS
+                        && shares.getMax() - shares.getMin() <= 1);
+    }
+}
