@@ -206,6 +206,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
+    /** A Join call carries no messages, and its end would have the home give the partitions to others. */
+    @Override
+    public boolean mindsDetours() {
+        return !hasLanes;
+    }
+
     private void suspend() {
         lanes.closeAll();
         toRelease.clear();

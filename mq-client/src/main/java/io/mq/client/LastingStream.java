@@ -34,6 +34,11 @@ final class LastingStream<C extends LastingStream.Call> {
 
         /** The call was lost with the answers that were still to come. Another call follows. */
         void interrupted();
+
+        /** Whether a call that a server passes on to the leader is worth ending for one that goes there straight. */
+        default boolean mindsDetours() {
+            return true;
+        }
     }
 
     private final Connection connection;
@@ -135,7 +140,8 @@ final class LastingStream<C extends LastingStream.Call> {
     }
 
     private void reroute(ManagedChannel silent) {
-        if (channel == silent || channel != connection.channel()) {
+        boolean mayStay = channel == connection.channel() || (channel == connection.any() && !owner.mindsDetours());
+        if (channel == silent || !mayStay) {
             restart("there is a better way to the leader");
         }
     }

@@ -85,6 +85,8 @@ public final class ClustersCommand implements Callable<Integer> {
                 DeliveringCluster measured = DeliveringCluster.start(shards)) {
             figures.put("published_per_s", compare(measured, reference, cluster -> cluster.publish(MESSAGES, BYTES)));
             figures.put("delivered_per_s", compare(measured, reference, cluster -> cluster.deliver(GROUPS)));
+            figures.put("nodes", GroupsCommand.nodes(measured.work()));
+            figures.put("nodes_of_reference", GroupsCommand.nodes(reference.work()));
             figures.put("p99_ms", compare(measured, reference, ClustersCommand::p99));
             figures.put("rss_mib_max", beside((double) measured.residentMegabytesMax(), (double)
                     reference.residentMegabytesMax()));

@@ -16,8 +16,11 @@ import java.util.stream.IntStream;
  */
 final class Claims {
 
-    /** Members learn of a new home at about the same time. The partitions of one that is gone rest for so long. */
+    /** Members learn of a new home at about the same time: one that has not come so long after the last other is gone. */
     static final Duration WAIT = Duration.ofSeconds(2);
+
+    /** Thousands of members take their time to come, but the partitions of one that is gone must not rest for ever. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     record Claim(GroupMember member, long generation) {}
 
@@ -31,7 +34,7 @@ final class Claims {
     /** The first member that comes back has others waited for. */
     void awaitAll(int partitions, long nowNanos) {
         IntStream.range(0, partitions).forEach(awaited::add);
-        waitEndNanos = nowNanos + WAIT.toNanos();
+        waitEndNanos = nowNanos + WAIT_MAX.toNanos();
     }
 
     void add(GroupMember member, int partition, long generation) {
@@ -55,9 +58,12 @@ final class Claims {
         return !awaited.isEmpty();
     }
 
-    /** @return whether the wait has ended by this */
-    boolean endWaitIfDue(long nowNanos) {
-        boolean isDue = areAwaited() && nowNanos - waitEndNanos >= 0;
+    /**
+     * @param lastRejoinNanos when a member of any group last came back to this node
+     * @return whether the wait has ended by this
+     */
+    boolean endWaitIfDue(long nowNanos, long lastRejoinNanos) {
+        boolean isDue = areAwaited() && (nowNanos - lastRejoinNanos >= WAIT.toNanos() || nowNanos - waitEndNanos >= 0);
         if (isDue) {
             awaited.clear();
         }

@@ -146,8 +146,8 @@ final class ConsumerGroup {
         join(member);
     }
 
-    void endWaitIfDue(long nowNanos) {
-        if (claims.endWaitIfDue(nowNanos)) {
+    void endWaitIfDue(long nowNanos, long lastRejoinNanos) {
+        if (claims.endWaitIfDue(nowNanos, lastRejoinNanos)) {
             rebalance();
         }
     }

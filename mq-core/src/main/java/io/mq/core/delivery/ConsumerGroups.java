@@ -47,6 +47,9 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     /** Guarded by {@code this}, except where it says otherwise. */
     private final SeekFences fences = new SeekFences();
 
+    /** Guarded by {@code this}. */
+    private long lastRejoinNanos;
+
     ConsumerGroups(
             StateView state,
             ConsumerGroup.ReaderOpener opener,
@@ -84,6 +87,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         }
         earlier.forEach(ConsumerGroups::fence);
         if (rejoin.isPresent()) {
+            lastRejoinNanos = nowNanos;
             joined.rejoin(member, rejoin.get().held(), nowNanos);
         } else {
             joined.join(member);
@@ -270,6 +274,6 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     }
 
     synchronized void endWaits(long nowNanos) {
-        groups.values().forEach(group -> group.endWaitIfDue(nowNanos));
+        groups.values().forEach(group -> group.endWaitIfDue(nowNanos, lastRejoinNanos));
     }
 }
