@@ -1,6 +1,8 @@
 package io.mq.grpc;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Subject;
@@ -14,9 +16,10 @@ import io.mq.proto.ExplainAccessResponse;
 import io.mq.proto.Quota;
 import io.mq.proto.Token;
 import io.mq.proto.User;
+import java.util.Arrays;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** What is said about users, tokens and rules, as messages. */
 final class AccessMessages {
@@ -63,8 +66,7 @@ final class AccessMessages {
 
     static Quota toProto(io.mq.core.access.Quota quota) {
         Quota.Builder message = Quota.newBuilder();
-        quota.publishBytes().ifPresent(message::setPublishBytes);
-        quota.consumeBytes().ifPresent(message::setConsumeBytes);
+        quota.bounds().forEach((bound, max) -> message.setField(field(bound), max));
         return (quota.subject().kind() == Subject.Kind.USER
                         ? message.setUser(quota.subject().name())
                         : message.setRole(quota.subject().name()))
@@ -72,10 +74,22 @@ final class AccessMessages {
     }
 
     static io.mq.core.access.Quota quota(Quota quota) {
-        return new io.mq.core.access.Quota(
-                subject(quota.getUser(), quota.getRole()),
-                quota.hasPublishBytes() ? OptionalLong.of(quota.getPublishBytes()) : OptionalLong.empty(),
-                quota.hasConsumeBytes() ? OptionalLong.of(quota.getConsumeBytes()) : OptionalLong.empty());
+        Map<Bound, Long> bounds = Arrays.stream(Bound.values())
+                .filter(bound -> quota.hasField(field(bound)))
+                .collect(Collectors.toMap(bound -> bound, bound -> (Long) quota.getField(field(bound))));
+        return new io.mq.core.access.Quota(subject(quota.getUser(), quota.getRole()), bounds);
+    }
+
+    private static FieldDescriptor field(Bound bound) {
+        int number = switch (bound) {
+            case PUBLISH_BYTES -> Quota.PUBLISH_BYTES_FIELD_NUMBER;
+            case CONSUME_BYTES -> Quota.CONSUME_BYTES_FIELD_NUMBER;
+            case PUBLISH_MESSAGES -> Quota.PUBLISH_MESSAGES_FIELD_NUMBER;
+            case CONSUME_MESSAGES -> Quota.CONSUME_MESSAGES_FIELD_NUMBER;
+            case CONNECTIONS -> Quota.CONNECTIONS_FIELD_NUMBER;
+            case TOPICS -> Quota.TOPICS_FIELD_NUMBER;
+        };
+        return Quota.getDescriptor().findFieldByNumber(number);
     }
 
     static Permission permission(AccessRule rule) {

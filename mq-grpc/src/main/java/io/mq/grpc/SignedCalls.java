@@ -69,10 +69,12 @@ final class SignedCalls implements ServerInterceptor {
         if (!sessions.isOn() || needs.areNone(method)) {
             return next.startCall(call, headers);
         }
-        CompletableFuture<Session> signedIn = sessions.signIn(credentials(call.getAttributes(), headers));
+        Credentials credentials = credentials(call.getAttributes(), headers);
+        CompletableFuture<Session> signedIn = sessions.signIn(credentials);
         Supplier<Listener<Q>> begin = () -> {
             Session session = signedIn.join();
             needs.requireAtTheDoor(method, session);
+            sessions.admit(ClientConnections.of(call), credentials, session);
             return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
         };
         if (signedIn.isDone()) {

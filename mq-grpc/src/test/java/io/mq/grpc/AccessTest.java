@@ -2,13 +2,16 @@ package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -20,6 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
@@ -82,7 +86,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -312,7 +315,8 @@ class AccessTest {
 
     @Test
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
-        put(new io.mq.core.access.Quota(Subject.user("stranger"), OptionalLong.of(100_000), OptionalLong.of(100_000))
+        put(new io.mq.core.access.Quota(
+                        Subject.user("stranger"), Map.of(Bound.PUBLISH_BYTES, 100_000L, Bound.CONSUME_BYTES, 100_000L))
                 .toEntry());
         put(new AccessRule(true, Subject.user("stranger"), Permission.parse("all topic:orders")).toEntry());
         MessageQueueServiceBlockingStub queue = server.queue().withInterceptors(signedIn("stranger"));
@@ -333,6 +337,36 @@ class AccessTest {
         tail.await(2);
         // The first is beyond the quota by half a second's worth; no clock here is exact.
         assertThat(System.nanoTime() - start).isGreaterThan(200_000_000L);
+    }
+
+    @Test
+    void connectionBeyondTheQuotaIsServedOnceAnotherHasClosed() {
+        Quota quota = Quota.newBuilder()
+                .setUser("stranger")
+                .setConnections(1)
+                .setTopics(0)
+                .setPublishMessages(2)
+                .setConsumeMessages(3)
+                .build();
+        assertThat(admin(server.channel(), "admin")
+                        .setQuota(SetQuotaRequest.newBuilder().setQuota(quota).build()))
+                .isEqualTo(quota);
+        PingRequest ping = PingRequest.getDefaultInstance();
+        ManagedChannel first = server.newChannel(builder -> {});
+        admin(first, "stranger").ping(ping);
+
+        assertThatThrownBy(() -> admin(server.channel(), "stranger").ping(ping))
+                .hasMessageContainingAll("RESOURCE_EXHAUSTED", "quota of 1 connections");
+        admin(first, "stranger").ping(ping);
+        admin(server.channel(), "admin").ping(ping);
+
+        first.shutdownNow();
+        await().ignoreExceptions()
+                .until(() -> admin(server.channel(), "stranger").ping(ping).hasTime());
+    }
+
+    private static AdminServiceGrpc.AdminServiceBlockingStub admin(Channel channel, String user) {
+        return AdminServiceGrpc.newBlockingStub(channel).withInterceptors(signedIn(user));
     }
 
     private static ClientInterceptor signedIn(String user) {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -206,28 +207,43 @@ final class AccessCommand {
                 "");
     }
 
-    @Command(name = "quotas", description = "List how much users and roles may send and read.")
+    @Command(name = "quotas", description = "List how much users and roles may use.")
     int quotas() throws InterruptedException {
         return rest.call("GET", "/access/quotas", "");
     }
 
     @Command(
             name = "set-quota",
-            description = "Bound what a user, or each user with a role, sends and reads at a node.")
+            description = "Bound what a user, or each user with a role, may use. What is left out has no bound.")
     int setQuota(
             @Parameters(paramLabel = "WHO") String subject,
-            @Option(names = "--publish", paramLabel = "BYTES", description = "Each second. Default: no bound.")
+            @Option(names = "--publish-bytes", paramLabel = "N", description = "Bytes sent to a node each second.")
                     Long publishBytes,
-            @Option(names = "--consume", paramLabel = "BYTES", description = "Each second. Default: no bound.")
-                    Long consumeBytes)
+            @Option(names = "--consume-bytes", paramLabel = "N", description = "Bytes read from a node each second.")
+                    Long consumeBytes,
+            @Option(
+                            names = "--publish-messages",
+                            paramLabel = "N",
+                            description = "Messages sent to a node each second.")
+                    Long publishMessages,
+            @Option(
+                            names = "--consume-messages",
+                            paramLabel = "N",
+                            description = "Messages read from a node each second.")
+                    Long consumeMessages,
+            @Option(names = "--connections", paramLabel = "N", description = "Open gRPC connections to a node.")
+                    Long connections,
+            @Option(names = "--topics", paramLabel = "N", description = "Topics that the user has created.")
+                    Long topics)
             throws InterruptedException {
         Map<String, Object> quota = who(subject);
-        if (publishBytes != null) {
-            quota.put("publishBytes", publishBytes);
-        }
-        if (consumeBytes != null) {
-            quota.put("consumeBytes", consumeBytes);
-        }
+        quota.put("publishBytes", publishBytes);
+        quota.put("consumeBytes", consumeBytes);
+        quota.put("publishMessages", publishMessages);
+        quota.put("consumeMessages", consumeMessages);
+        quota.put("connections", connections);
+        quota.put("topics", topics);
+        quota.values().removeIf(Objects::isNull);
         return rest.call("PUT", "/access/quotas", Json.of(quota));
     }
 

@@ -195,7 +195,7 @@ class OpenApiIT {
         call(200, "GET", a + "/rules");
         call(200, "GET", a + "/why?user=u&operation=publish&resource=topic:t");
         call(404, "DELETE", a + "/rules/none");
-        call(200, "PUT", a + "/quotas", JSON, "{\"role\":\"viewer\",\"consumeBytes\":1048576}");
+        call(200, "PUT", a + "/quotas", JSON, "{\"role\":\"viewer\",\"consumeBytes\":1048576,\"topics\":3}");
         call(200, "GET", a + "/quotas");
         call(204, "DELETE", a + "/quotas?role=viewer");
         call(

@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
@@ -15,10 +16,12 @@ import io.mq.web.request.Within;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -86,23 +89,30 @@ final class AccessJson {
     }
 
     /**
-     * How much somebody may send and read at each node.
+     * How much somebody may use; see {@link Bound}. What is missing has no bound.
      *
      * @param role each user who has it; in place of {@code user}
-     * @param publishBytes each second; no bound where it is missing
      */
     public record QuotaJson(
             String user,
             String role,
             @Within(min = 1024) Long publishBytes,
-            @Within(min = 1024) Long consumeBytes) {
+            @Within(min = 1024) Long consumeBytes,
+            @Within(min = 1) Long publishMessages,
+            @Within(min = 1) Long consumeMessages,
+            @Within(min = 1) Long connections,
+            @Within(min = 0) Long topics) {
 
         Quota read() {
-            return new Quota(subject(user, role), optional(publishBytes), optional(consumeBytes));
-        }
-
-        private static OptionalLong optional(Long bytes) {
-            return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
+            Map<Bound, Long> bounds = new EnumMap<>(Bound.class);
+            bounds.put(Bound.PUBLISH_BYTES, publishBytes);
+            bounds.put(Bound.CONSUME_BYTES, consumeBytes);
+            bounds.put(Bound.PUBLISH_MESSAGES, publishMessages);
+            bounds.put(Bound.CONSUME_MESSAGES, consumeMessages);
+            bounds.put(Bound.CONNECTIONS, connections);
+            bounds.put(Bound.TOPICS, topics);
+            bounds.values().removeIf(Objects::isNull);
+            return new Quota(subject(user, role), bounds);
         }
 
         static QuotaJson of(Quota quota) {
@@ -111,8 +121,12 @@ final class AccessJson {
             return new QuotaJson(
                     isUser ? name : null,
                     isUser ? null : name,
-                    quota.publishBytes().stream().boxed().findFirst().orElse(null),
-                    quota.consumeBytes().stream().boxed().findFirst().orElse(null));
+                    quota.bounds().get(Bound.PUBLISH_BYTES),
+                    quota.bounds().get(Bound.CONSUME_BYTES),
+                    quota.bounds().get(Bound.PUBLISH_MESSAGES),
+                    quota.bounds().get(Bound.CONSUME_MESSAGES),
+                    quota.bounds().get(Bound.CONNECTIONS),
+                    quota.bounds().get(Bound.TOPICS));
         }
     }
 

@@ -23,6 +23,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** Users, tokens and rules as tables and sentences, for whoever asks for plain text. */
@@ -68,7 +69,17 @@ public class AccessText implements MessageBodyWriter<Record> {
             return table(List.of("id", "owner", "label", "expires", "good for"), list.tokens(), AccessText::row);
         }
         if (content instanceof QuotaList list) {
-            return table(List.of("for", "publish bytes/s", "consume bytes/s"), list.quotas(), AccessText::row);
+            return table(
+                    List.of(
+                            "for",
+                            "bytes/s in",
+                            "bytes/s out",
+                            "messages/s in",
+                            "messages/s out",
+                            "connections",
+                            "topics"),
+                    list.quotas(),
+                    AccessText::row);
         }
         if (content instanceof QuotaJson quota) {
             return text(new QuotaList(List.of(quota)));
@@ -95,8 +106,16 @@ public class AccessText implements MessageBodyWriter<Record> {
     private static List<String> row(QuotaJson quota) {
         return List.of(
                 quota.user() == null ? "role:" + quota.role() : "user:" + quota.user(),
-                quota.publishBytes() == null ? "any" : quota.publishBytes().toString(),
-                quota.consumeBytes() == null ? "any" : quota.consumeBytes().toString());
+                bound(quota.publishBytes()),
+                bound(quota.consumeBytes()),
+                bound(quota.publishMessages()),
+                bound(quota.consumeMessages()),
+                bound(quota.connections()),
+                bound(quota.topics()));
+    }
+
+    private static String bound(Long max) {
+        return Objects.toString(max, "any");
     }
 
     private static List<String> row(TokenDetails token) {

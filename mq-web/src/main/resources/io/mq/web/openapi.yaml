@@ -652,7 +652,7 @@ paths:
     get:
       operationId: listQuotas
       tags: [access]
-      summary: List how much users and roles may send and read
+      summary: List how much users and roles may use
       responses:
         '200':
           description: All quotas
@@ -666,7 +666,7 @@ paths:
     put:
       operationId: setQuota
       tags: [access]
-      summary: Set how much somebody may send and read, in place of what was set before
+      summary: Set how much somebody may use, in place of what was set before
       requestBody:
         required: true
         content:
@@ -1257,13 +1257,17 @@ components:
         rules: { type: array, items: { $ref: '#/components/schemas/RuleDetails' } }
     Quota:
       type: object
-      description: "Of each node; a user's own, or else the most generous of their roles'"
+      description: "A user's own, or else the most generous of their roles'. What is missing has no bound"
       additionalProperties: false
       properties:
         user: { type: string, description: "This or role, and not both" }
         role: { type: string, description: Each user who has it }
-        publishBytes: { type: integer, format: int64, minimum: 1024, description: Each second; no bound where it is missing }
-        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Each second; no bound where it is missing }
+        publishBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
+        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
+        publishMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
+        consumeMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
+        connections: { type: integer, format: int64, minimum: 1, description: Open gRPC connections to each node }
+        topics: { type: integer, format: int64, minimum: 0, description: Topics that the user has created and that still exist }
     QuotaList:
       type: object
       required: [quotas]

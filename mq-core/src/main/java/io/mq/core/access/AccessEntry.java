@@ -24,7 +24,8 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         USER(1),
         TOKEN(2),
         RULE(3),
-        QUOTA(4);
+        QUOTA(4),
+        TOPIC_CREATOR(5);
 
         private final byte number;
 

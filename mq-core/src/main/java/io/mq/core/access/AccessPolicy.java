@@ -26,6 +26,9 @@ public final class AccessPolicy {
     /** By the text of whom they are for. */
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
 
+    /** By the topic's name. */
+    private final Map<String, TopicCreator> creators = new ConcurrentHashMap<>();
+
     private volatile int revision;
 
     /** Another one after each change: what was worked out from the policy before may not hold any more. */
@@ -88,6 +91,14 @@ public final class AccessPolicy {
                         .reduce(Quota::or);
     }
 
+    /** The names of the topics that a user has created. */
+    public List<String> topicsCreatedBy(String user) {
+        return creators.values().stream()
+                .filter(creator -> creator.user().equals(user))
+                .map(TopicCreator::topic)
+                .toList();
+    }
+
     private static <T> List<T> sorted(Collection<T> values, Comparator<T> order) {
         List<T> all = new ArrayList<>(values);
         all.sort(order);
@@ -130,6 +141,7 @@ public final class AccessPolicy {
             case TOKEN -> tokens.containsKey(key.name());
             case RULE -> rules.containsKey(key.name());
             case QUOTA -> quotas.containsKey(key.name());
+            case TOPIC_CREATOR -> creators.containsKey(key.name());
         };
     }
 
@@ -143,6 +155,7 @@ public final class AccessPolicy {
             }
             case RULE -> rules.put(entry.key().name(), AccessRule.of(entry));
             case QUOTA -> quotas.put(entry.key().name(), Quota.of(entry));
+            case TOPIC_CREATOR -> creators.put(entry.key().name(), TopicCreator.of(entry));
         }
         changed();
     }
@@ -175,6 +188,7 @@ public final class AccessPolicy {
         if (quotas.containsKey(quota)) {
             keys.add(new Key(Type.QUOTA, quota));
         }
+        topicsCreatedBy(user).forEach(topic -> keys.add(new Key(Type.TOPIC_CREATOR, topic)));
         return keys;
     }
 
@@ -187,6 +201,7 @@ public final class AccessPolicy {
             }
             case RULE -> rules.remove(key.name());
             case QUOTA -> quotas.remove(key.name());
+            case TOPIC_CREATOR -> creators.remove(key.name());
         }
     }
 
@@ -196,6 +211,7 @@ public final class AccessPolicy {
         tokenIdsByHash.clear();
         rules.clear();
         quotas.clear();
+        creators.clear();
         changed();
     }
 

@@ -1,52 +1,54 @@
 package io.mq.core.access;
 
-import io.mq.core.access.AccessEntry.Type;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How much a user, or each user with a role, may send and read at each node.
+ * How much a user, or each user with a role, may use.
  *
- * @param publishBytes each second; empty for no bound
- * @param consumeBytes each second; empty for no bound
+ * @param bounds what is missing here is not limited
  */
-public record Quota(Subject subject, OptionalLong publishBytes, OptionalLong consumeBytes) {
+public record Quota(Subject subject, Map<Bound, Long> bounds) {
 
     private static final String SUBJECT = "subject";
     private static final String NAME = "name";
-    private static final String PUBLISH = "publish_bytes";
-    private static final String CONSUME = "consume_bytes";
+
+    public Quota {
+        bounds = Map.copyOf(bounds);
+    }
+
+    /** Empty where this quota does not limit it. */
+    public OptionalLong max(Bound bound) {
+        Long max = bounds.get(bound);
+        return max == null ? OptionalLong.empty() : OptionalLong.of(max);
+    }
 
     public AccessEntry toEntry() {
         Map<String, String> fields = new HashMap<>();
         fields.put(SUBJECT, subject.kind().name());
         fields.put(NAME, subject.name());
-        publishBytes.ifPresent(bytes -> fields.put(PUBLISH, Long.toString(bytes)));
-        consumeBytes.ifPresent(bytes -> fields.put(CONSUME, Long.toString(bytes)));
-        return AccessEntry.of(Type.QUOTA, subject.toString(), fields);
+        bounds.forEach((bound, max) -> fields.put(bound.storedName(), max.toString()));
+        return AccessEntry.of(AccessEntry.Type.QUOTA, subject.toString(), fields);
     }
 
     static Quota of(AccessEntry entry) {
         Map<String, String> fields = entry.fields();
-        return new Quota(
-                new Subject(Subject.Kind.valueOf(fields.get(SUBJECT)), fields.get(NAME)),
-                number(fields.get(PUBLISH)),
-                number(fields.get(CONSUME)));
+        Map<Bound, Long> bounds = new EnumMap<>(Bound.class);
+        for (Bound bound : Bound.values()) {
+            String max = fields.get(bound.storedName());
+            if (max != null) {
+                bounds.put(bound, Long.valueOf(max));
+            }
+        }
+        return new Quota(new Subject(Subject.Kind.valueOf(fields.get(SUBJECT)), fields.get(NAME)), bounds);
     }
 
-    private static OptionalLong number(String text) {
-        return text == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
-    }
-
-    /** The more generous of both, each way by itself: somebody has several roles to do more, not less. */
+    /** The more generous of both, each bound by itself: somebody has several roles to do more, not less. */
     Quota or(Quota other) {
-        return new Quota(subject, greater(publishBytes, other.publishBytes), greater(consumeBytes, other.consumeBytes));
-    }
-
-    private static OptionalLong greater(OptionalLong one, OptionalLong other) {
-        return one.isEmpty() || other.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(one.getAsLong(), other.getAsLong()));
+        Map<Bound, Long> greater = new EnumMap<>(Bound.class);
+        bounds.forEach((bound, max) -> other.max(bound).ifPresent(its -> greater.put(bound, Math.max(max, its))));
+        return new Quota(subject, greater);
     }
 }

@@ -5,6 +5,7 @@ import io.mq.core.access.AccessEntry.Type;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /**
  * Says who may do what, on behalf of one caller: an administrator for all, everybody else for their own password and
@@ -38,9 +38,6 @@ import java.util.stream.LongStream;
  * <p>Safe for use by any thread; nothing here waits.
  */
 public final class AccessAdministration {
-
-    /** Less would have a single message wait for minutes. */
-    private static final long QUOTA_BYTES_MIN = 1_024;
 
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
@@ -236,20 +233,12 @@ public final class AccessAdministration {
         return policy().quotas();
     }
 
-    /** Sets how much somebody may send and read, in place of what was set before. */
+    /** Sets how much somebody may use, in place of what was set before. */
     public CompletableFuture<Quota> setQuota(Quota quota) {
         requireAdministrator();
         Subject subject = requireValid(quota.subject());
-        LongStream.concat(quota.publishBytes().stream(), quota.consumeBytes().stream())
-                .filter(bytes -> bytes < QUOTA_BYTES_MIN)
-                .findFirst()
-                .ifPresent(bytes -> {
-                    throw BrokerException.of(
-                            Reason.INVALID_FIELD,
-                            "a quota is at least %d bytes each second, found %d".formatted(QUOTA_BYTES_MIN, bytes),
-                            Map.of("field", "publishBytes"));
-                });
-        Quota valid = new Quota(subject, quota.publishBytes(), quota.consumeBytes());
+        quota.bounds().forEach(Bound::requireValid);
+        Quota valid = new Quota(subject, quota.bounds());
         return change(
                 "alter",
                 "quota of " + subject,

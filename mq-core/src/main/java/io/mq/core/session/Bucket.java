@@ -14,8 +14,8 @@ final class Bucket {
 
     private final LongSupplier nanoClock;
 
-    /** Guarded by {@code this}, like what follows. At most what comes in a second. */
-    private double left;
+    /** Guarded by {@code this}, like what follows. It starts full; each refill cuts it to what comes in a second. */
+    private double left = Double.POSITIVE_INFINITY;
 
     private long lastNanos;
 

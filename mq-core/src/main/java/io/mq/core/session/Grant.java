@@ -1,6 +1,7 @@
 package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permissions;
@@ -124,6 +125,11 @@ public final class Grant {
     /** How much the caller may send and read; empty for as much as they like. */
     Optional<Quota> quota() {
         return identity == null ? Optional.empty() : known().quota;
+    }
+
+    /** One bound of the caller's quota; {@link Long#MAX_VALUE} where there is none. */
+    long max(Bound bound) {
+        return quota().map(quota -> quota.bounds().get(bound)).orElse(Long.MAX_VALUE);
     }
 
     public boolean allows(Operation operation, Kind kind, String name) {

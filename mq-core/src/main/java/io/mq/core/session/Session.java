@@ -2,7 +2,6 @@ package io.mq.core.session;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.Operation;
-import io.mq.core.access.Quota;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.BatchPublisher.Start;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -123,7 +121,9 @@ public final class Session {
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
         grant.require(Operation.CREATE, Kind.TOPIC, name);
         return change(
-                Operation.CREATE, Resource.topic(name), () -> broker.topics().create(name, partitions, config));
+                Operation.CREATE,
+                Resource.topic(name),
+                () -> sessions.createdTopics().create(grant, name, partitions, config));
     }
 
     public CompletableFuture<Topic> alterTopic(String name, int partitions, TopicConfig change) {
@@ -163,47 +163,39 @@ public final class Session {
 
     // --- how much ---
 
-    private OptionalLong publishBytes() {
-        return grant.quota().map(Quota::publishBytes).orElse(OptionalLong.empty());
-    }
-
-    private OptionalLong consumeBytes() {
-        return grant.quota().map(Quota::consumeBytes).orElse(OptionalLong.empty());
-    }
-
     /** How long a stream has to read no further, for its caller to keep to their quota. */
     public long publishPauseNanos() {
-        return account == null ? 0 : account.published().waitNanos(publishBytes());
+        return account == null ? 0 : account.published().waitNanos(grant.quota());
     }
 
     /** The same for what is sent to a consumer. */
     public long consumePauseNanos() {
-        return account == null ? 0 : account.consumed().waitNanos(consumeBytes());
+        return account == null ? 0 : account.consumed().waitNanos(grant.quota());
     }
 
     /** To be told what a consumer is sent. */
     public void consumed(int messages, long bytes) {
         if (account != null) {
-            account.consumed().add(messages, bytes, consumeBytes());
+            account.consumed().add(messages, bytes, grant.quota());
         }
     }
 
     private void published(int messages, long bytes) {
         if (account != null) {
-            account.published().add(messages, bytes, publishBytes());
+            account.published().add(messages, bytes, grant.quota());
         }
     }
 
     /** For calls that cannot be slowed down. */
     public void requireRoomToPublish() {
         if (account != null) {
-            account.published().requireRoom(publishBytes());
+            account.published().requireRoom(grant.quota());
         }
     }
 
     private void requireRoomToConsume() {
         if (account != null) {
-            account.consumed().requireRoom(consumeBytes());
+            account.consumed().requireRoom(grant.quota());
         }
     }
 
@@ -282,7 +274,7 @@ public final class Session {
                 .fetchBatches(topic, partition, offset, bytesMax, wait)
                 .whenComplete((fetched, failure) -> {
                     if (failure == null) {
-                        consumed(0, fetched.batches().remaining());
+                        consumed(fetched.messages(), fetched.batches().remaining());
                     }
                 });
     }

@@ -2,6 +2,7 @@ package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
@@ -54,6 +55,7 @@ public final class Sessions {
     private final KnownHeaders knownHeaders;
     private final SignInFigures figures = new SignInFigures();
     private final Audit audit;
+    private final CreatedTopics createdTopics;
 
     /** Of everybody where nobody signs in. */
     private final Session free;
@@ -86,6 +88,7 @@ public final class Sessions {
         this.passwords = new PasswordChecks(policy, others, platform.nanoClock());
         this.knownHeaders = new KnownHeaders(random, nanoClock);
         this.audit = audit;
+        this.createdTopics = new CreatedTopics(broker);
         this.free = new Session(this, broker, Grant.FREE, new Trail(Audit.NONE, clock, ""), null);
     }
 
@@ -166,6 +169,22 @@ public final class Sessions {
         });
     }
 
+    /**
+     * Counts a connection against the quota of the user who has signed in on it. Calls that another node passes on were counted
+     * there.
+     *
+     * @throws BrokerException {@link Reason#QUOTA_EXCEEDED} where the user has as many other connections as they may
+     */
+    public void admit(ClientConnection connection, Credentials credentials, Session session) {
+        if (session.account() != null && !isFromNode(credentials)) {
+            connection.admit(session.account(), session.grant().max(Bound.CONNECTIONS));
+        }
+    }
+
+    private boolean isFromNode(Credentials credentials) {
+        return credentials.authorization().isEmpty() && isNode.test(credentials.certificates());
+    }
+
     private void failed(String address, Throwable why) {
         figures.failed();
         boolean isSentAway = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
@@ -177,8 +196,7 @@ public final class Sessions {
     }
 
     private CompletableFuture<Session> signInAsGiven(Credentials credentials) {
-        if (isNode.test(credentials.certificates())
-                && credentials.authorization().isEmpty()) {
+        if (isFromNode(credentials)) {
             // A node asks for others, or for nobody: the name in its certificate is no user's.
             return CompletableFuture.completedFuture(
                     credentials.passedOn().map(this::ofPassedOn).orElseGet(() -> ofNobody(credentials.address())));
@@ -269,6 +287,10 @@ public final class Sessions {
 
     void ended(Session session) {
         lasting.remove(session);
+    }
+
+    CreatedTopics createdTopics() {
+        return createdTopics;
     }
 
     AccessAdministration administration(Grant grant, Trail trail) {

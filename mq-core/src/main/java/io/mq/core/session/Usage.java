@@ -1,8 +1,11 @@
 package io.mq.core.session;
 
+import io.mq.core.access.Bound;
+import io.mq.core.access.Quota;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -16,10 +19,16 @@ public final class Usage {
 
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
-    private final Bucket bucket;
+    private final Bound messageBound;
+    private final Bound byteBound;
+    private final Bucket messageBucket;
+    private final Bucket byteBucket;
 
-    Usage(LongSupplier nanoClock) {
-        bucket = new Bucket(nanoClock);
+    Usage(Bound messageBound, Bound byteBound, LongSupplier nanoClock) {
+        this.messageBound = messageBound;
+        this.byteBound = byteBound;
+        this.messageBucket = new Bucket(nanoClock);
+        this.byteBucket = new Bucket(nanoClock);
     }
 
     public long messages() {
@@ -30,28 +39,37 @@ public final class Usage {
         return bytes.sum();
     }
 
-    /** @param perSecond how many bytes may be */
-    void add(int count, long size, OptionalLong perSecond) {
+    void add(int count, long size, Optional<Quota> quota) {
         messages.add(count);
         bytes.add(size);
-        if (perSecond.isPresent()) {
-            bucket.take(size, perSecond.getAsLong());
+        if (quota.isPresent()) {
+            quota.get().max(messageBound).ifPresent(perSecond -> messageBucket.take(count, perSecond));
+            quota.get().max(byteBound).ifPresent(perSecond -> byteBucket.take(size, perSecond));
         }
     }
 
-    long waitNanos(OptionalLong perSecond) {
+    /** How long it takes until the user is within both bounds again. */
+    long waitNanos(Optional<Quota> quota) {
+        return quota.isEmpty() ? 0 : Math.max(waitNanos(messageBound, quota.get()), waitNanos(byteBound, quota.get()));
+    }
+
+    private long waitNanos(Bound bound, Quota quota) {
+        OptionalLong perSecond = quota.max(bound);
+        Bucket bucket = bound == messageBound ? messageBucket : byteBucket;
         return perSecond.isEmpty() ? 0 : bucket.waitNanos(perSecond.getAsLong());
     }
 
     /** @throws BrokerException {@link Reason#QUOTA_EXCEEDED} while it is too much */
-    void requireRoom(OptionalLong perSecond) {
-        long wait = waitNanos(perSecond);
-        if (wait > 0) {
-            throw BrokerException.of(
-                            Reason.QUOTA_EXCEEDED,
-                            "more than this user's quota of %d bytes each second; send or read less, or have an administrator raise it"
-                                    .formatted(perSecond.getAsLong()))
-                    .retryAfter(Duration.ofNanos(wait));
+    void requireRoom(Optional<Quota> quota) {
+        if (quota.isEmpty()) {
+            return;
+        }
+        long forMessages = waitNanos(messageBound, quota.get());
+        long forBytes = waitNanos(byteBound, quota.get());
+        if (forMessages > 0 || forBytes > 0) {
+            Bound bound = forMessages > forBytes ? messageBound : byteBound;
+            throw bound.exceeded(quota.get().max(bound).orElseThrow(), "send or read less")
+                    .retryAfter(Duration.ofNanos(Math.max(forMessages, forBytes)));
         }
     }
 }

@@ -72,6 +72,7 @@ public final class AccessState implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // Rules are about names, which another topic may have tomorrow.
+        // Rules stay: they are about names, which another topic may have tomorrow.
+        delete(new Key(AccessEntry.Type.TOPIC_CREATOR, topic.name()));
     }
 }

@@ -3,10 +3,14 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
+import io.mq.core.access.Quota;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
@@ -15,6 +19,7 @@ import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.TopicConfig;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -23,8 +28,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -288,5 +296,92 @@ class SessionsTest {
         fixture.restart();
         sessions = sessions(SignIn.REQUIRED);
         assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+    }
+
+    private Session aliceWith(Bound bound, long max) {
+        Quota quota = new Quota(Subject.user("alice"), Map.of(bound, max));
+        fixture.broker().accessEntries().put(quota.toEntry(), Expected.ANYTHING).join();
+        return signIn(basic("alice", "secret"));
+    }
+
+    private static RecordBatch batchOf(int messages) {
+        return RecordBatch.of(
+                Collections.nCopies(messages, new Record(Optional.empty(), ByteBuffer.allocate(1), List.of())));
+    }
+
+    @Test
+    void publisherWaitsUntilMessagesBeyondTheQuotaAreMadeUpFor() {
+        Session alice = aliceWith(Bound.PUBLISH_MESSAGES, 10);
+
+        alice.publishBatch("orders", OptionalInt.of(0), batchOf(30), Optional.empty())
+                .join();
+
+        assertThat(Duration.ofNanos(alice.publishPauseNanos())).hasSeconds(2);
+        assertThatThrownBy(alice::requireRoomToPublish)
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.retryAfter()).contains(Duration.ofSeconds(2)))
+                .hasMessageContaining("quota of 10 messages each second");
+        assertThat(alice.consumePauseNanos()).isZero();
+        nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+        assertThat(alice.publishPauseNanos()).isZero();
+    }
+
+    @Test
+    void messagesInFetchedBatchesCountAgainstTheQuota() {
+        Session alice = aliceWith(Bound.CONSUME_MESSAGES, 10);
+        alice.publishBatch("orders", OptionalInt.of(0), batchOf(15), Optional.empty())
+                .join();
+        alice.publishBatch("orders", OptionalInt.of(0), batchOf(25), Optional.empty())
+                .join();
+
+        alice.fetchBatches("orders", 0, 0, 1 << 20, Duration.ZERO).join();
+
+        assertThat(Duration.ofNanos(alice.consumePauseNanos())).hasSeconds(3);
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.fetch("orders", 0, 0, 1, 1 << 20, Duration.ZERO));
+    }
+
+    @Test
+    void createdTopicsCountFromTheirRequestUntilTheyAreDeleted() throws Exception {
+        allow("all topic:*");
+        Session alice = aliceWith(Bound.TOPICS, 2);
+        assertRefused(Reason.INVALID_FIELD, () -> alice.createTopic("bad", -1, TopicConfig.DEFAULTS));
+        var first = alice.createTopic("a", 1, TopicConfig.DEFAULTS);
+        var second = alice.createTopic("b", 1, TopicConfig.DEFAULTS);
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.createTopic("c", 1, TopicConfig.DEFAULTS));
+        first.join();
+        second.join();
+
+        fixture.restart();
+        sessions = sessions(SignIn.REQUIRED);
+        Session again = signIn(basic("alice", "secret"));
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> again.createTopic("c", 1, TopicConfig.DEFAULTS));
+        assertThat(again.createTopic("a", 1, TopicConfig.DEFAULTS).join().isNew())
+                .isFalse();
+
+        again.deleteTopic("a").join();
+        fixture.create("a", 1);
+        assertThat(again.createTopic("c", 1, TopicConfig.DEFAULTS).join().isNew())
+                .isTrue();
+    }
+
+    @Test
+    void connectionsOfNodesDoNotCountForTheUsersWhoseCallsTheyCarry() throws Exception {
+        Session alice = aliceWith(Bound.CONNECTIONS, 1);
+        Credentials passedOn =
+                new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", alice.passedOn());
+
+        sessions.admit(
+                new ClientConnection(), passedOn, sessions.signIn(passedOn).join());
+
+        assertThat(alice.account().connections()).hasValue(0);
+    }
+
+    @Test
+    void quotaThatWouldLetNothingThroughIsRefused() {
+        allow("administer cluster");
+        AccessAdministration access = signIn(basic("alice", "secret")).access();
+
+        assertThatThrownBy(() -> access.setQuota(new Quota(Subject.role("r"), Map.of(Bound.CONSUME_MESSAGES, 0L))))
+                .hasMessage("consumeMessages must be at least 1, found 0; leave it out for no bound");
     }
 }

@@ -1,0 +1,56 @@
+package io.mq.core.access;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.util.Locale;
+import java.util.Map;
+
+/** What a {@link Quota} can limit. The names are stored. */
+public enum Bound {
+    /** With less than the minimum, a single message would wait for minutes. */
+    PUBLISH_BYTES("publishBytes", "bytes each second", 1_024),
+    CONSUME_BYTES("consumeBytes", "bytes each second", 1_024),
+    PUBLISH_MESSAGES("publishMessages", "messages each second", 1),
+    CONSUME_MESSAGES("consumeMessages", "messages each second", 1),
+    /** Open gRPC connections to one node. */
+    CONNECTIONS("connections", "connections to a node", 1),
+    /** Topics that the user has created and that still exist, in the whole cluster. */
+    TOPICS("topics", "topics", 0);
+
+    private final String field;
+    private final String unit;
+    private final long min;
+
+    Bound(String field, String unit, long min) {
+        this.field = field;
+        this.unit = unit;
+        this.min = min;
+    }
+
+    String storedName() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} where the value is too small for this bound */
+    public void requireValid(long value) {
+        if (value < min) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "%s must be at least %d, found %d; leave it out for no bound".formatted(field, min, value),
+                    Map.of("field", field));
+        }
+    }
+
+    /**
+     * The refusal for a user who has reached this bound.
+     *
+     * @param advice what the user can do without an administrator
+     */
+    public BrokerException exceeded(long max, String advice) {
+        return BrokerException.of(
+                Reason.QUOTA_EXCEEDED,
+                "more than this user's quota of %d %s; %s, or have an administrator raise it"
+                        .formatted(max, unit, advice),
+                Map.of("quota", field, "max", Long.toString(max)));
+    }
+}

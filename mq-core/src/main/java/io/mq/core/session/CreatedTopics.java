@@ -1,0 +1,96 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Bound;
+import io.mq.core.access.TopicCreator;
+import io.mq.core.broker.Broker;
+import io.mq.core.command.CreateTopicCommand.Created;
+import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.error.Failures;
+import io.mq.core.message.TopicConfig;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Notes who creates which topic, and holds users to their quota of topics. One node creates all topics of a cluster, so it
+ * knows all creations that are under way.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+final class CreatedTopics {
+
+    private static final Logger LOG = System.getLogger(CreatedTopics.class.getName());
+
+    private final Broker broker;
+
+    /** Guarded by {@code this}. Creations that are not noted yet count too, or many at once would all find room. */
+    private final List<TopicCreator> underWay = new ArrayList<>();
+
+    CreatedTopics(Broker broker) {
+        this.broker = broker;
+    }
+
+    /** @throws io.mq.core.error.BrokerException where the topic is new and the caller has as many as they may */
+    CompletableFuture<Created> create(Grant grant, String name, int partitions, TopicConfig config) {
+        if (!grant.caller().isKnown()) {
+            return broker.topics().create(name, partitions, config);
+        }
+        TopicCreator creator = new TopicCreator(name, grant.caller().name());
+        reserve(creator, grant.max(Bound.TOPICS));
+        try {
+            return broker.topics()
+                    .create(name, partitions, config)
+                    .thenCompose(created -> note(creator, created))
+                    .whenComplete((created, failure) -> release(creator));
+        } catch (RuntimeException e) {
+            release(creator);
+            throw e;
+        }
+    }
+
+    private synchronized void reserve(TopicCreator creator, long max) {
+        if (max < Long.MAX_VALUE && !exists(creator.topic()) && countOthers(creator) >= max) {
+            throw Bound.TOPICS.exceeded(max, "delete one");
+        }
+        underWay.add(creator);
+    }
+
+    private long countOthers(TopicCreator creator) {
+        // A topic may have been deleted before its creator was noted.
+        Stream<String> noted = broker.accessEntries().policy().topicsCreatedBy(creator.user()).stream()
+                .filter(this::exists);
+        Stream<String> coming = underWay.stream()
+                .filter(other -> other.user().equals(creator.user()) && !other.equals(creator))
+                .map(TopicCreator::topic);
+        return Stream.concat(noted, coming).distinct().count();
+    }
+
+    private boolean exists(String topic) {
+        return broker.knowsTopics(List.of(topic));
+    }
+
+    private synchronized void release(TopicCreator creator) {
+        underWay.remove(creator);
+    }
+
+    /** The topic exists whether or not the note is kept, so the caller is told of success either way. */
+    private CompletableFuture<Created> note(TopicCreator creator, Created created) {
+        if (!created.isNew()) {
+            return CompletableFuture.completedFuture(created);
+        }
+        return broker.accessEntries().put(creator.toEntry(), Expected.ANYTHING).handle((isNew, failure) -> {
+            if (failure != null) {
+                LOG.log(
+                        Level.WARNING,
+                        "Topic {0} may not count against the quota of {1}: {2}",
+                        creator.topic(),
+                        creator.user(),
+                        Failures.cause(failure).getMessage());
+            }
+            return created;
+        });
+    }
+}
