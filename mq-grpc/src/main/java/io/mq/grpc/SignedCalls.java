@@ -45,6 +45,7 @@ final class SignedCalls implements ServerInterceptor {
     private final Sessions sessions;
     private final CallNeeds needs;
     private final EventLoops loops;
+    private final HeldRefusals refusals = new HeldRefusals();
 
     SignedCalls(Sessions sessions, CallNeeds needs, EventLoops loops) {
         this.sessions = sessions;
@@ -72,6 +73,11 @@ final class SignedCalls implements ServerInterceptor {
         Credentials credentials = credentials(call.getAttributes(), headers);
         CompletableFuture<Session> signedIn = sessions.signIn(credentials);
         Supplier<Listener<Q>> begin = () -> {
+            if (signedIn.isCompletedExceptionally()) {
+                Throwable reason = signedIn.handle((none, failure) -> failure).join();
+                refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
+                return new Listener<>() {};
+            }
             Session session = signedIn.join();
             needs.requireAtTheDoor(method, session);
             sessions.admit(ClientConnections.of(call), credentials, session);

@@ -27,10 +27,21 @@ final class StatusMapping {
 
     private static final Logger LOG = System.getLogger(StatusMapping.class.getName());
 
+    private static final Metadata.Key<byte[]> DETAILS =
+            Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
     private StatusMapping() {}
 
     /** Ends a call that has no observer, for this reason. */
     static void close(ServerCall<?, ?> call, Throwable reason) {
+        if (Failures.cause(reason) instanceof BrokerException refusal) {
+            // gRPC's exception would walk the deep stack of a socket's thread for each refusal.
+            Status details = toStatus(refusal);
+            Metadata trailers = new Metadata();
+            trailers.put(DETAILS, details.toByteArray());
+            call.close(io.grpc.Status.fromCodeValue(details.getCode()).withDescription(details.getMessage()), trailers);
+            return;
+        }
         StatusRuntimeException status = toException(reason);
         Metadata trailers = status.getTrailers();
         call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);

@@ -5,7 +5,6 @@ import io.mq.core.error.Reason;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -46,15 +45,15 @@ final class Guesses {
         this.nanoClock = nanoClock;
     }
 
-    /** Why a password from there is not looked at; empty where it is. */
-    synchronized Optional<BrokerException> refusal(String address) {
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} while no password from there is looked at */
+    synchronized void requireTurn(String address) {
         Failures failures = byAddress.get(address);
         long wait = failures == null ? 0 : failures.untilNanos - nanoClock.getAsLong();
-        return wait <= 0
-                ? Optional.empty()
-                : Optional.of(BrokerException.of(
-                                Reason.BROKER_BUSY, "too many wrong passwords came from this address; try again later")
-                        .retryAfter(Duration.ofNanos(wait)));
+        if (wait > 0) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY, "too many wrong passwords came from this address; try again later")
+                    .retryAfter(Duration.ofNanos(wait));
+        }
     }
 
     synchronized void failed(String address) {

@@ -5,10 +5,12 @@ import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.nio.CharBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,11 @@ final class PasswordChecks {
     private final Guesses guesses;
     private final ThreadPoolExecutor checks;
 
+    /** A client that opens many calls at once has its password checked once, and does not fill the queue. */
+    private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
+
+    private record Attempt(String user, CharBuffer password, String address) {}
+
     PasswordChecks(AccessPolicy policy, OtherUsers others, LongSupplier nanoClock) {
         this.policy = policy;
         this.others = others;
@@ -50,13 +57,14 @@ final class PasswordChecks {
      * Fails with {@link Reason#UNAUTHENTICATED} where the password is not that of the user, whether there is one or not.
      *
      * @param address where it comes from
+     * @throws BrokerException {@link Reason#BROKER_BUSY} while that address has to wait
      */
     CompletableFuture<Identity> check(String user, char[] password, String address) {
-        Optional<BrokerException> refusal = guesses.refusal(address);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
-        }
-        return inTurn(() -> checkNow(user, password, address));
+        guesses.requireTurn(address);
+        Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
+        CompletableFuture<Identity> check =
+                underWay.computeIfAbsent(attempt, first -> inTurn(() -> checkNow(user, password, address)));
+        return check.whenComplete((identity, failure) -> underWay.remove(attempt, check));
     }
 
     /** Makes the hash that is kept of a password. */
@@ -82,9 +90,7 @@ final class PasswordChecks {
 
     private Identity checkNow(String user, char[] password, String address) {
         // Others may have failed from there while this one was waiting.
-        guesses.refusal(address).ifPresent(refusal -> {
-            throw refusal;
-        });
+        guesses.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
             guesses.failed(address);
             return wrong();

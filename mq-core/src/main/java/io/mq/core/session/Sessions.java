@@ -162,11 +162,16 @@ public final class Sessions {
         } catch (BrokerException e) {
             session = CompletableFuture.failedFuture(e);
         }
-        return session.whenComplete((signedIn, failure) -> {
-            if (failure != null) {
-                failed(credentials.address(), Failures.cause(failure));
+        // A stage that depended on a failed one would wrap each refusal in an exception with a stack trace.
+        CompletableFuture<Session> counted = new CompletableFuture<>();
+        var whenCounted = session.handle((signedIn, failure) -> {
+            if (failure == null) {
+                return counted.complete(signedIn);
             }
+            failed(credentials.address(), Failures.cause(failure));
+            return counted.completeExceptionally(Failures.cause(failure));
         });
+        return counted;
     }
 
     /**

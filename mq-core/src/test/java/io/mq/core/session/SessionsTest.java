@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -383,5 +384,16 @@ class SessionsTest {
 
         assertThatThrownBy(() -> access.setQuota(new Quota(Subject.role("r"), Map.of(Bound.CONSUME_MESSAGES, 0L))))
                 .hasMessage("consumeMessages must be at least 1, found 0; leave it out for no bound");
+    }
+
+    @Test
+    void manyCallsAtOnceWithOnePasswordAreAllLetIn() {
+        Credentials alice = new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.1");
+
+        var calls = Stream.generate(() -> sessions.signIn(alice)).limit(200).toList();
+
+        assertThat(calls)
+                .extracting(call -> call.join().grant().caller().name())
+                .containsOnly("alice");
     }
 }

@@ -1,0 +1,46 @@
+package io.mq.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class HeldRefusalsTest {
+
+    private static final BrokerException WAIT =
+            BrokerException.of(Reason.BROKER_BUSY, "wait").retryAfter(Duration.ofSeconds(30));
+
+    private final HeldRefusals refusals = new HeldRefusals();
+    private final EmbeddedChannel socket = new EmbeddedChannel();
+    private int ended;
+
+    private void refuse(BrokerException reason) {
+        refusals.refuse(reason, socket.eventLoop(), () -> ended++);
+    }
+
+    @Test
+    void whoHasMistypedIsToldAtOnce() {
+        refuse(BrokerException.of(Reason.UNAUTHENTICATED, "wrong"));
+
+        assertThat(ended).isOne();
+    }
+
+    @Test
+    void guesserWaitsForRefusalsWhileThereIsRoomToHoldThem() {
+        socket.freezeTime();
+        for (int i = 0; i <= HeldRefusals.HELD_MAX; i++) {
+            refuse(WAIT);
+        }
+        assertThat(ended).isOne();
+
+        socket.advanceTimeBy(HeldRefusals.HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        socket.runScheduledPendingTasks();
+        refuse(WAIT);
+
+        assertThat(ended).isEqualTo(HeldRefusals.HELD_MAX + 1);
+    }
+}
