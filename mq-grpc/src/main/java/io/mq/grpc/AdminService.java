@@ -43,6 +43,8 @@ import io.mq.proto.Quota;
 import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SetQuotaRequest;
+import io.mq.proto.ShredTopicRequest;
+import io.mq.proto.ShredTopicResponse;
 import io.mq.proto.TransferLeaderRequest;
 import io.mq.proto.User;
 import io.mq.proto.WatchLeaderRequest;
@@ -125,6 +127,13 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
         answers.send(caller, () -> calls.ofCurrentCall().finishUpgrade().thenApply(ClusterMessages::toProto));
+    }
+
+    @Override
+    public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
+        answers.send(
+                caller,
+                () -> calls.ofCurrentCall().shredTopic(request.getName()).thenApply(TopicMessages::toProto));
     }
 
     @Override

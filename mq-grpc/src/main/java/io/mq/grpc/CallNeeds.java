@@ -43,6 +43,7 @@ final class CallNeeds {
                 "RemoveNode",
                 "TransferLeader",
                 "FinishUpgrade",
+                "ShredTopic",
                 "ListUsers",
                 "CreateUser",
                 "AlterUser",

@@ -1,8 +1,11 @@
 package io.mq.grpc;
 
+import io.mq.core.broker.Shredded;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicDescription.PartitionDescription;
 import io.mq.core.message.TopicConfig;
+import io.mq.proto.RetiredMasterKey;
+import io.mq.proto.ShredTopicResponse;
 import io.mq.proto.TopicSummary;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -60,5 +63,15 @@ final class TopicMessages {
                 .setEndOffset(partition.end())
                 .setBytes(partition.bytes())
                 .build();
+    }
+
+    static ShredTopicResponse toProto(Shredded shredded) {
+        ShredTopicResponse.Builder message = ShredTopicResponse.newBuilder()
+                .setMasterKey(shredded.masterKey())
+                .setComplete(shredded.isComplete());
+        shredded.destroy()
+                .forEach(key -> message.addDestroy(
+                        RetiredMasterKey.newBuilder().setName(key.name()).setLine(key.line())));
+        return message.build();
     }
 }

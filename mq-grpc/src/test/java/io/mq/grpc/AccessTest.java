@@ -74,6 +74,7 @@ import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SetQuotaRequest;
+import io.mq.proto.ShredTopicRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TransferLeaderRequest;
@@ -161,6 +162,7 @@ class AccessTest {
                         TransferLeaderRequest.getDefaultInstance(),
                         FinishUpgradeRequest.getDefaultInstance(),
                         DescribeCallerRequest.getDefaultInstance(),
+                        ShredTopicRequest.newBuilder().setName(ORDERS).build(),
                         ListUsersRequest.getDefaultInstance(),
                         CreateUserRequest.newBuilder().setName("new").build(),
                         AlterUserRequest.newBuilder().setName("admin").build(),

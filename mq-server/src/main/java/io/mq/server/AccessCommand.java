@@ -2,8 +2,6 @@ package io.mq.server;
 
 import java.io.Console;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -124,18 +122,21 @@ final class AccessCommand {
             @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles)
             throws InterruptedException {
         return rest.call(
-                "PATCH", "/access/users/" + encoded(name), Json.of(Map.of("roles", roles == null ? List.of() : roles)));
+                "PATCH",
+                "/access/users/" + rest.encoded(name),
+                Json.of(Map.of("roles", roles == null ? List.of() : roles)));
     }
 
     @Command(name = "set-password", description = "Give a user another password; open calls with the old one end.")
     int setPassword(@Parameters(paramLabel = "NAME") String name, @Mixin NewPassword password)
             throws InterruptedException {
-        return rest.call("PATCH", "/access/users/" + encoded(name), Json.of(Map.of("password", password.read(spec))));
+        return rest.call(
+                "PATCH", "/access/users/" + rest.encoded(name), Json.of(Map.of("password", password.read(spec))));
     }
 
     @Command(name = "delete-user", description = "Delete a user with their tokens and the rules about them.")
     int deleteUser(@Parameters(paramLabel = "NAME") String name) throws InterruptedException {
-        return rest.call("DELETE", "/access/users/" + encoded(name), "");
+        return rest.call("DELETE", "/access/users/" + rest.encoded(name), "");
     }
 
     @Command(name = "rules", description = "List the rules that were made; the roles from the start have their own.")
@@ -186,7 +187,7 @@ final class AccessCommand {
 
     @Command(name = "delete-rule", description = "Delete a rule.")
     int deleteRule(@Parameters(paramLabel = "ID") String id) throws InterruptedException {
-        return rest.call("DELETE", "/access/rules/" + encoded(id), "");
+        return rest.call("DELETE", "/access/rules/" + rest.encoded(id), "");
     }
 
     @Command(name = "why", description = "Tell which rule lets somebody do something, or keeps them from it.")
@@ -202,7 +203,7 @@ final class AccessCommand {
         return rest.call(
                 "GET",
                 query.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                        .map(each -> each.getKey() + "=" + rest.encoded(each.getValue()))
                         .collect(Collectors.joining("&", "/access/why?", "")),
                 "");
     }
@@ -253,7 +254,7 @@ final class AccessCommand {
         return rest.call(
                 "DELETE",
                 "/access/quotas?%s=%s"
-                        .formatted(who.getKey(), encoded(who.getValue().toString())),
+                        .formatted(who.getKey(), rest.encoded(who.getValue().toString())),
                 "");
     }
 
@@ -290,13 +291,6 @@ final class AccessCommand {
 
     @Command(name = "delete-token", description = "Take a token back; open calls with it end.")
     int deleteToken(@Parameters(paramLabel = "ID") String id) throws InterruptedException {
-        return rest.call("DELETE", "/access/tokens/" + encoded(id), "");
-    }
-
-    private String encoded(String text) {
-        if (text.isBlank()) {
-            throw new ParameterException(spec.commandLine(), "A name is empty");
-        }
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return rest.call("DELETE", "/access/tokens/" + rest.encoded(id), "");
     }
 }

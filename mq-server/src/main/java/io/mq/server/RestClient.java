@@ -3,12 +3,14 @@ package io.mq.server;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -149,5 +151,13 @@ final class RestClient {
     private static int failed(String text) {
         System.err.println("mq: " + text);
         return 1;
+    }
+
+    /** A name as a part of a path or a query. */
+    String encoded(String text) {
+        if (text.isBlank()) {
+            throw new ParameterException(command.commandLine(), "A name is empty");
+        }
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

@@ -28,7 +28,13 @@ import picocli.CommandLine.UnmatchedArgumentException;
                     + " full."
         },
         versionProvider = ServerCommand.Version.class,
-        subcommands = {ClusterCommand.class, AccessCommand.class, SecureCommand.class, InspectCommand.class},
+        subcommands = {
+            ClusterCommand.class,
+            AccessCommand.class,
+            TopicCommand.class,
+            SecureCommand.class,
+            InspectCommand.class
+        },
         commandListHeading = "%nOther commands:%n",
         sortOptions = false)
 public final class ServerCommand implements Callable<Integer> {

@@ -34,6 +34,7 @@ class EncryptionIT {
 
     private static final String MARKER = "XyZZy-marker";
     private static final String KEY_FILE = "mq.encryption.master-key-file";
+    private static final String SPARE_KEY = "6b".repeat(32);
     private static final int BAD_CONFIGURATION = 2;
 
     /** Forced into its segment before it is journaled. */
@@ -46,7 +47,7 @@ class EncryptionIT {
 
     @BeforeEach
     void makeKey() throws IOException {
-        keyFile = Files.writeString(directory.resolve("master.key"), "5a".repeat(32) + "\n");
+        keyFile = Files.writeString(directory.resolve("master.key"), "5a".repeat(32) + "\nspare " + SPARE_KEY + "\n");
     }
 
     /** Publishes a message whose payload, key and header have the marker in them, and answers its payload. */
@@ -188,6 +189,7 @@ class EncryptionIT {
                     published.add(publish(client, i));
                 }
             }
+            shredAnotherTopic(running.get(2));
             running.get(2).kill();
             deleteTree(servers.options(2).dataDirectory());
             ServerProcess anew = servers.launch(2);
@@ -199,6 +201,30 @@ class EncryptionIT {
         for (int i = 0; i < ClusterServers.SIZE; i++) {
             assertThat(filesWithMarker(directory.resolve("n" + i))).isEmpty();
         }
+    }
+
+    /** The topic has keys in both shards. */
+    private void shredAnotherTopic(ServerProcess server) throws IOException {
+        try (TestClient client = new TestClient(server.grpcAddress())) {
+            client.createTopic("doomed", 2);
+            for (int partition = 0; partition < 2; partition++) {
+                client.calls()
+                        .publish(PublishRequest.newBuilder()
+                                .setTopic("doomed")
+                                .setPartition(partition)
+                                .setPayload(ByteString.copyFromUtf8(MARKER))
+                                .build());
+            }
+        }
+        ProgramRun run = ProgramRun.in(
+                directory,
+                "java -jar %s topic shred doomed --url %s"
+                        .formatted(System.getProperty("mq.system.server-jar"), server.httpUrl()));
+        assertThat(run.output())
+                .contains("'doomed' is deleted", "(line 1 of the key file)")
+                .doesNotContain("line 2", "still need");
+        // The node that starts next has to do without the former key.
+        Files.writeString(keyFile, SPARE_KEY);
     }
 
     private static void awaitEncryption(ServerProcess server) {

@@ -209,6 +209,7 @@ class OpenApiIT {
         call(204, "DELETE", a + "/users/u");
         call(200, "GET", "/metrics");
         call(200, "GET", "/metrics/topic/t");
+        call(409, "POST", t + "/shred");
         call(204, "DELETE", t);
 
         assertThat(called).isEqualTo(operations());

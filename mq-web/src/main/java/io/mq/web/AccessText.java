@@ -26,14 +26,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Users, tokens and rules as tables and sentences, for whoever asks for plain text. */
+/** Users, tokens, rules and keys as tables and sentences, for whoever asks for plain text. */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class AccessText implements MessageBodyWriter<Record> {
 
     @Override
     public boolean isWriteable(Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
-        return type.getEnclosingClass() == AccessJson.class;
+        return type.getEnclosingClass() == AccessJson.class || type == ShreddedTopic.class;
     }
 
     @Override
@@ -50,6 +50,9 @@ public class AccessText implements MessageBodyWriter<Record> {
     }
 
     static String text(Record content) {
+        if (content instanceof ShreddedTopic shredded) {
+            return shredded.text();
+        }
         if (content instanceof Me me) {
             return me.name() == null ? "nobody has signed in\n" : "%s %s\n".formatted(me.name(), me.roles());
         }

@@ -89,4 +89,11 @@ public class TopicsResource {
         return session.deleteTopic(topic)
                 .thenApply(deleted -> Response.noContent().build());
     }
+
+    @POST
+    @Path("{topic}/shred")
+    @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
+    public CompletionStage<ShreddedTopic> shred(@PathParam("topic") String topic) {
+        return session.shredTopic(topic).thenApply(ShreddedTopic::of);
+    }
 }

@@ -124,6 +124,27 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/shred:
+    post:
+      operationId: shredTopic
+      tags: [topics]
+      summary: Delete an encrypted topic, go on to a spare master key, and learn which keys to destroy
+      parameters:
+        - $ref: '#/components/parameters/topic'
+      responses:
+        '200':
+          description: It is gone
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ShreddedTopic' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '401': { $ref: '#/components/responses/SignIn' }
+        '403': { $ref: '#/components/responses/Denied' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/messages:
     post:
       operationId: publish
@@ -1002,6 +1023,20 @@ components:
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
         messages: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
+    RetiredKey:
+      type: object
+      required: [name, line]
+      properties:
+        name: { type: string }
+        line: { type: integer, format: int32, description: In the file of keys as the answering node read it at its start }
+    ShreddedTopic:
+      type: object
+      required: [topic, masterKey, destroy, complete]
+      properties:
+        topic: { type: string }
+        masterKey: { type: string, description: The name of the master key that is in use now }
+        destroy: { type: array, items: { $ref: '#/components/schemas/RetiredKey' }, description: They open older copies of the topic }
+        complete: { type: boolean, description: Whether no other topic needs the keys to destroy any more }
     PublishMessage:
       type: object
       additionalProperties: false

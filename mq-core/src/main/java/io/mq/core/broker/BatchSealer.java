@@ -65,7 +65,9 @@ final class BatchSealer {
             if (known.isPresent()) {
                 return known.get();
             }
-            TopicKey key = keyring.create(topicId);
+            // All nodes have the shard's master key, which need not be this node's first one.
+            TopicKey key =
+                    keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
             submitted.put(place, key);
             var unused = shard.journal()
                     .submit(new AddTopicKeyCommand(key))

@@ -35,6 +35,7 @@ public final class Broker implements Closeable {
     private final Consumers consumers;
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
+    private final Shredder shredder;
     private final Leadership leadership;
     private final ClusterOperations cluster;
     private final Optional<ClusterSeat> seat;
@@ -53,6 +54,7 @@ public final class Broker implements Closeable {
             Consumers consumers,
             BrokerStatus status,
             AccessEntries accessEntries,
+            Shredder shredder,
             Leadership leadership,
             ClusterOperations cluster,
             Optional<ClusterSeat> seat) {
@@ -67,6 +69,7 @@ public final class Broker implements Closeable {
         this.consumers = consumers;
         this.status = status;
         this.accessEntries = accessEntries;
+        this.shredder = shredder;
         this.leadership = leadership;
         this.cluster = cluster;
         this.seat = seat;
@@ -118,6 +121,10 @@ public final class Broker implements Closeable {
 
     public BrokerStatus status() {
         return status;
+    }
+
+    public Shredder shredder() {
+        return shredder;
     }
 
     /** Users, tokens and rules. */

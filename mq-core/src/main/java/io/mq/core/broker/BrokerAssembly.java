@@ -242,6 +242,7 @@ final class BrokerAssembly {
                 new Consumers(subscriptions, groups, config.limits(), status::nodeId),
                 status,
                 new AccessEntries(shards.catalog()),
+                new Shredder(shards, topics, seals, keyring),
                 shards.catalog().leadership(),
                 seat.map(ClusterSeat::operations)
                         .orElseGet(() ->

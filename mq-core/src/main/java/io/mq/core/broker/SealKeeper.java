@@ -45,9 +45,31 @@ final class SealKeeper {
         this.segments = new SegmentSealer(shards, keyring, keys);
     }
 
+    /** The master key for what is new. Once any shard has gone on to a spare key, all follow and none goes back. */
+    Optional<Long> wantedKey() {
+        return keyring.succession().stream()
+                .filter(id -> shards.all().stream().anyMatch(shard -> uses(shard, id)))
+                .reduce((earlier, later) -> later)
+                .or(keyring::masterKeyId);
+    }
+
+    private static boolean uses(Shard shard, long masterKeyId) {
+        return shard.state().keys().masterKeyId().equals(Optional.of(masterKeyId));
+    }
+
+    boolean isKnownToAll(long masterKeyId) {
+        return isKnownToAll.test(masterKeyId);
+    }
+
+    /** Whether no shard needs another master key than the wanted one any more. */
+    boolean isSettled() {
+        long wanted = wantedKey().orElseThrow();
+        return shards.all().stream().allMatch(shard -> uses(shard, wanted)) && status().formerKeys() == 0;
+    }
+
     /** Looks whether something is to be done; to be called again and again, by one thread at a time. */
     void step() {
-        Optional<Long> wanted = keyring.masterKeyId();
+        Optional<Long> wanted = wantedKey();
         if (wanted.isEmpty()) {
             return;
         }
@@ -70,19 +92,27 @@ final class SealKeeper {
     }
 
     private void keep(Shard shard, long masterKeyId) {
-        if (!shard.state().keys().masterKeyId().equals(Optional.of(masterKeyId))) {
+        if (!uses(shard, masterKeyId)) {
             if (isKnownToAll.test(masterKeyId)) {
                 logged(shard, use(shard, masterKeyId));
             }
             return;
         }
+        // A shredded topic's key must never come under the new master key, and this shard may not have dropped it yet.
+        // The
+        // catalog has the deletion before it has that master key.
+        if (!uses(shards.catalog(), masterKeyId)) {
+            return;
+        }
         shard.state().keys().all().stream()
                 .filter(key -> key.masterKeyId() != masterKeyId)
+                .filter(key ->
+                        shards.catalog().state().catalog().find(key.topicId()).isPresent())
                 .limit(KEYS_MAX)
-                .forEach(key -> logged(shard, wrapAnew(shard, key)));
+                .forEach(key -> logged(shard, wrapAnew(shard, key, masterKeyId)));
     }
 
-    private static CompletableFuture<Long> use(Shard shard, long masterKeyId) {
+    static CompletableFuture<Long> use(Shard shard, long masterKeyId) {
         return shard.journal().submit(new UseMasterKeyCommand(masterKeyId)).thenApply(before -> {
             LOG.log(
                     Level.INFO,
@@ -93,8 +123,8 @@ final class SealKeeper {
         });
     }
 
-    private CompletableFuture<Boolean> wrapAnew(Shard shard, TopicKey key) {
-        return shard.journal().submit(new AddTopicKeyCommand(keyring.wrapAnew(key)));
+    private CompletableFuture<Boolean> wrapAnew(Shard shard, TopicKey key, long masterKeyId) {
+        return shard.journal().submit(new AddTopicKeyCommand(keyring.wrapAnew(key, masterKeyId)));
     }
 
     private static void logged(Shard shard, CompletableFuture<?> change) {
@@ -156,7 +186,7 @@ final class SealKeeper {
      */
     void begin(LevelKeeper levels) {
         Shard shard = shards.catalog();
-        Optional<Long> wanted = keyring.masterKeyId();
+        Optional<Long> wanted = wantedKey();
         if (wanted.isEmpty() || shard.state().keys().masterKeyId().equals(wanted)) {
             return;
         }

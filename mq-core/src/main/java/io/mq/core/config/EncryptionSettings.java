@@ -12,7 +12,7 @@ public final class EncryptionSettings {
             "mq.encryption.master-key-file",
             "readable file with 32 random bytes on a line, in hex or base64; empty to store messages as they are",
             "The master key, under which everything is encrypted that is stored from then on. Without it the data cannot be"
-                    + " read, ever. Further lines are former keys.");
+                    + " read, ever. Further lines are former keys, or 'spare KEY' for shredding a topic.");
 
     /** Not parsed here: a complaint about it would show it. */
     public static final Setting<String> MASTER_KEY = GROUP.add(

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes keys for topics, and unwraps those that there are.
@@ -24,9 +25,8 @@ import java.util.stream.Collectors;
  */
 public final class Keyring {
 
-    /** The one under which new keys are wrapped comes first. */
+    private final List<GivenKey> given;
     private final List<MasterKey> masterKeys;
-
     private final RandomGenerator random;
 
     /** By the key's id. */
@@ -35,8 +35,9 @@ public final class Keyring {
     private record Unwrapped(int topicId, BatchCipher cipher) {}
 
     /** @param random has to be one for cryptography */
-    public Keyring(List<MasterKey> masterKeys, RandomGenerator random) {
-        this.masterKeys = List.copyOf(masterKeys);
+    public Keyring(List<GivenKey> given, RandomGenerator random) {
+        this.given = List.copyOf(given);
+        this.masterKeys = given.stream().map(GivenKey::key).toList();
         this.random = random;
     }
 
@@ -44,9 +45,27 @@ public final class Keyring {
         return new Keyring(secrets.keys(random), random);
     }
 
-    /** The id of the master key for what is new; empty where nothing is to be sealed. */
+    /** The id of the master key to begin with; empty where nothing is to be sealed. */
     public Optional<Long> masterKeyId() {
-        return masterKeys.stream().findFirst().map(MasterKey::id);
+        return succession().stream().findFirst();
+    }
+
+    /** The ids of the master keys in the order of their use: the first that is no spare, then the spare ones. */
+    public List<Long> succession() {
+        return Stream.concat(
+                        given.stream().filter(each -> !each.isSpare()).limit(1),
+                        given.stream().filter(GivenKey::isSpare))
+                .map(each -> each.key().id())
+                .toList();
+    }
+
+    /** The keys that may have been in use before one of the {@link #succession}. */
+    public List<GivenKey> before(long masterKeyId) {
+        List<Long> fromThere =
+                succession().stream().dropWhile(id -> id != masterKeyId).toList();
+        return given.stream()
+                .filter(each -> !fromThere.contains(each.key().id()))
+                .toList();
     }
 
     /** The ids of all master keys. */
@@ -58,12 +77,17 @@ public final class Keyring {
         return masterKeys.stream().filter(key -> key.id() == masterKeyId).findFirst();
     }
 
-    /** Makes a new key, wrapped by the first master key; there must be one. */
-    public TopicKey create(int topicId) {
+    /** @throws BrokerException {@link Reason#MASTER_KEY_MISSING} */
+    private MasterKey masterKey(long id) {
+        return find(id).orElseThrow(() -> missing(id));
+    }
+
+    /** Makes a new key, wrapped by a master key. */
+    public TopicKey create(int topicId, long masterKeyId) {
         byte[] secret = new byte[XaesGcm.KEY_BYTES];
         random.nextBytes(secret);
         long id = random.nextLong();
-        MasterKey masterKey = masterKeys.get(0);
+        MasterKey masterKey = masterKey(masterKeyId);
         TopicKey key = new TopicKey(topicId, id, masterKey.id(), masterKey.wrap(context(topicId, id), secret));
         unwrapped.put(id, new Unwrapped(topicId, new XaesGcm(secret, random)));
         return key;
@@ -92,15 +116,15 @@ public final class Keyring {
         return new Unwrapped(key.topicId(), new XaesGcm(secret(key), random));
     }
 
-    /** The same key, wrapped by the first master key. */
-    public TopicKey wrapAnew(TopicKey key) {
-        MasterKey masterKey = masterKeys.get(0);
+    /** The same key, wrapped by another master key. */
+    public TopicKey wrapAnew(TopicKey key, long masterKeyId) {
+        MasterKey masterKey = masterKey(masterKeyId);
         byte[] wrapped = masterKey.wrap(context(key.topicId(), key.id()), secret(key));
         return new TopicKey(key.topicId(), key.id(), masterKey.id(), wrapped);
     }
 
     private byte[] secret(TopicKey key) {
-        MasterKey masterKey = find(key.masterKeyId()).orElseThrow(() -> missing(key.masterKeyId()));
+        MasterKey masterKey = masterKey(key.masterKeyId());
         try {
             return masterKey.unwrap(context(key.topicId(), key.id()), key.wrappedBytes());
         } catch (GeneralSecurityException e) {

@@ -25,12 +25,16 @@ public final class MasterSecrets {
     /** A file that is larger is another one. */
     private static final int FILE_BYTES_MAX = 64 << 10;
 
+    private static final String SPARE = "spare ";
+
     private static final String HOW_TO = "make one with 'openssl rand -hex 32'";
 
     /** The one for what is new comes first. */
-    private final List<byte[]> secrets;
+    private final List<Secret> secrets;
 
-    private MasterSecrets(List<byte[]> secrets) {
+    private record Secret(ByteBuffer bytes, int line, boolean isSpare) {}
+
+    private MasterSecrets(List<Secret> secrets) {
         this.secrets = secrets;
     }
 
@@ -64,17 +68,24 @@ public final class MasterSecrets {
 
     /** @param source where the texts come from, to say what is wrong with them */
     private static MasterSecrets parse(String source, String[] texts) {
-        List<byte[]> secrets = new ArrayList<>();
+        List<Secret> secrets = new ArrayList<>();
         for (int i = 0; i < texts.length; i++) {
             String text = texts[i].strip();
             if (text.isEmpty() || text.startsWith("#")) {
                 continue;
             }
             int number = i + 1;
-            secrets.add(decode(text)
+            boolean isSpare = text.startsWith(SPARE);
+            ByteBuffer bytes = ByteBuffer.wrap(decode(
+                            isSpare ? text.substring(SPARE.length()).strip() : text)
                     .filter(secret -> secret.length == XaesGcm.KEY_BYTES)
                     .orElseThrow(() -> bad("%s: key %d is not %d bytes in hex or base64; %s"
                             .formatted(source, number, XaesGcm.KEY_BYTES, HOW_TO))));
+            if (secrets.stream().anyMatch(other -> (isSpare || other.isSpare) && other.bytes.equals(bytes))) {
+                throw bad("%s: key %d is there twice, and a spare key has to be a new one; %s"
+                        .formatted(source, number, HOW_TO));
+            }
+            secrets.add(new Secret(bytes, number, isSpare));
         }
         if (secrets.isEmpty()) {
             throw bad("%s: there is no key; %s".formatted(source, HOW_TO));
@@ -97,9 +108,10 @@ public final class MasterSecrets {
         return new StartupException(StartupFailure.BAD_CONFIGURATION, text);
     }
 
-    List<MasterKey> keys(RandomGenerator random) {
+    List<GivenKey> keys(RandomGenerator random) {
         return secrets.stream()
-                .<MasterKey>map(secret -> new SecretMasterKey(secret, random))
+                .map(secret ->
+                        new GivenKey(new SecretMasterKey(secret.bytes.array(), random), secret.line, secret.isSpare))
                 .toList();
     }
 }

@@ -15,6 +15,7 @@ import io.mq.core.broker.ProducerOpening;
 import io.mq.core.broker.PublishRequest;
 import io.mq.core.broker.Published;
 import io.mq.core.broker.SeekRequest;
+import io.mq.core.broker.Shredded;
 import io.mq.core.broker.StuckReaders;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicFigures;
@@ -136,6 +137,15 @@ public final class Session {
         grant.require(Operation.DELETE, Kind.TOPIC, name);
         return change(
                 Operation.DELETE, Resource.topic(name), () -> broker.topics().delete(name));
+    }
+
+    /** Shredding changes the master key of all topics, so the right to delete this one is not enough. */
+    public CompletableFuture<Shredded> shredTopic(String name) {
+        grant.require(Operation.DELETE, Kind.TOPIC, name);
+        return alterCluster(
+                "shred",
+                Resource.topic(name).toString(),
+                () -> broker.shredder().shred(name));
     }
 
     /** Those that the caller may see, by name. */

@@ -414,4 +414,58 @@ class EncryptionTest {
                 .withMessageContaining(segments.get(0) + "@0: the encrypted batch of offset 0 was changed");
         assertThat(fixture.broker().status().damages()).isEqualTo(1);
     }
+
+    @Test
+    void backupOfAShreddedTopicOpensOnlyWithTheKeyToDestroy() throws Exception {
+        fixture.set(SETTING, KEY + ",spare " + OTHER_KEY).start();
+        for (String topic : List.of(TOPIC, "kept")) {
+            fixture.create(topic, 1);
+            fixture.publish(topic, MARKER);
+        }
+        BrokerFixture backup = new BrokerFixture(root.resolve("backup"));
+        copy(fixture.root(), backup.root());
+        backup.replace(StateImage.EMPTY);
+
+        Shredded shredded = fixture.broker().shredder().shred(TOPIC).join();
+
+        assertThat(shredded.isComplete()).isTrue();
+        assertThat(shredded.destroy()).extracting(Shredded.RetiredKey::line).containsExactly(1);
+        fixture.set(SETTING, OTHER_KEY).restart();
+        assertThat(fixture.broker().topics().list()).hasSize(1);
+        assertThat(fixture.fetch("kept", 0, 0)).containsExactly(MARKER);
+        assertThatExceptionOfType(StartupException.class)
+                .isThrownBy(backup.set(SETTING, OTHER_KEY)::start)
+                .withMessageContaining(
+                        "under master key " + shredded.destroy().get(0).name());
+    }
+
+    @Test
+    void eachShreddingUsesUpASpareKeyAlsoAcrossRestarts() throws Exception {
+        fixture.set(SETTING, KEY + ",spare " + OTHER_KEY + ",spare " + "02".repeat(32))
+                .start();
+        List.of("a", "b", TOPIC).forEach(topic -> fixture.create(topic, 1));
+        Shredded first = fixture.broker().shredder().shred("a").join();
+        fixture.restart();
+
+        Shredded second = fixture.broker().shredder().shred("b").join();
+
+        assertThat(second.destroy())
+                .containsExactly(first.destroy().get(0), new Shredded.RetiredKey(first.masterKey(), 2));
+        assertNotShredded("add a line 'spare KEY'");
+    }
+
+    @Test
+    void topicThatIsNotEncryptedIsNotShredded() {
+        fixture.set(SETTING, "").start();
+        fixture.create(TOPIC, 1);
+
+        assertNotShredded("messages are not encrypted");
+    }
+
+    private void assertNotShredded(String why) {
+        assertThatExceptionOfType(CompletionException.class)
+                .isThrownBy(() -> fixture.broker().shredder().shred(TOPIC).join())
+                .withMessageContaining(why);
+        assertThat(fixture.broker().knowsTopics(List.of(TOPIC))).isTrue();
+    }
 }

@@ -46,7 +46,7 @@ class KeyringTest {
     @Test
     void keyOfATopicIsUnwrappedByWhoeverHasItsMasterKey() throws GeneralSecurityException {
         Keyring first = keyring(HEX);
-        TopicKey key = first.create(7);
+        TopicKey key = first.create(7, first.masterKeyId().orElseThrow());
         byte[] sealed = new byte[CONTENT.length + XaesGcm.OVERHEAD_BYTES];
         first.cipher(key).seal(CONTEXT, CONTENT, 0, CONTENT.length, sealed, 0);
 
@@ -61,7 +61,7 @@ class KeyringTest {
 
     @Test
     void keyOfATopicIsNoOthers() {
-        TopicKey key = keyring(HEX).create(7);
+        TopicKey key = keyring(HEX).create(7, keyring(HEX).masterKeyId().orElseThrow());
         TopicKey moved = new TopicKey(8, key.id(), key.masterKeyId(), key.wrapped());
         assertThatExceptionOfType(BrokerException.class)
                 .isThrownBy(() -> keyring(HEX).cipher(moved))
@@ -78,7 +78,17 @@ class KeyringTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"5ec2e7", "5ec2e7zz", HEX + "00", "5ec2e7,", ",", "AAECAwQFBgcICQoLDA0ODw=="})
+    @ValueSource(
+            strings = {
+                "5ec2e7",
+                "5ec2e7zz",
+                HEX + "00",
+                HEX + ",spare " + BASE64,
+                "spare 5ec2e7",
+                "5ec2e7,",
+                ",",
+                "AAECAwQFBgcICQoLDA0ODw=="
+            })
     void whatIsNoKeyIsRefusedAndNotShown(String value) {
         assertThatExceptionOfType(StartupException.class)
                 .isThrownBy(() -> keyring(value))

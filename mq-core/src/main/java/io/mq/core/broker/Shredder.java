@@ -1,0 +1,101 @@
+package io.mq.core.broker;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.seal.Keyring;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Deletes a topic so that its copies can be made unreadable, too. Logs, checkpoints and backups keep its key wrapped by the master
+ * key, so the cluster goes on to a spare master key after the deletion, and the operator destroys those before it.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+public final class Shredder {
+
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    /** Ten seconds: a thousand topics are wrapped anew in that time, and no client has given up. */
+    private static final int LOOKS_MAX = 100;
+
+    private final Shards shards;
+    private final Topics topics;
+    private final SealKeeper seals;
+    private final Keyring keyring;
+
+    Shredder(Shards shards, Topics topics, SealKeeper seals, Keyring keyring) {
+        this.shards = shards;
+        this.topics = topics;
+        this.seals = seals;
+        this.keyring = keyring;
+    }
+
+    /** Fails with {@link Reason#MASTER_KEY_MISSING}, and deletes nothing, unless all nodes encrypt and have a spare key. */
+    public CompletableFuture<Shredded> shred(String name) {
+        return shards.caughtUp()
+                .thenCompose(done -> {
+                    shards.state().requireTopic("name", name);
+                    requireSpareKey();
+                    return topics.delete(name);
+                })
+                .thenCompose(deleted -> changeMasterKey(name))
+                .thenCompose(masterKeyId ->
+                        settled(LOOKS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
+    }
+
+    private long requireSpareKey() {
+        if (seals.wantedKey().isEmpty() || !seals.status().isComplete()) {
+            throw refused(
+                    "messages are not encrypted, so there is no key to drop; delete the topic instead, and give all nodes mq.encryption.master-key-file for what comes later");
+        }
+        List<Long> succession = keyring.succession();
+        int next = succession.indexOf(seals.wantedKey().get()) + 1;
+        if (next == succession.size()) {
+            throw refused(
+                    "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node, in a cluster all nodes in turn");
+        }
+        long spare = succession.get(next);
+        if (!seals.isKnownToAll(spare)) {
+            throw refused(
+                    "a node is away or lacks the spare master key %s; start all nodes with the same mq.encryption.master-key-file"
+                            .formatted(Keyring.name(spare)));
+        }
+        return spare;
+    }
+
+    private static BrokerException refused(String text) {
+        return BrokerException.of(Reason.MASTER_KEY_MISSING, text);
+    }
+
+    /** The key is chosen only after the deletion: another shredding may have put the topic under the one that was spare before. */
+    private CompletableFuture<Long> changeMasterKey(String topic) {
+        return shards.caughtUp()
+                .thenApply(done -> requireSpareKey())
+                .thenCompose(spare -> SealKeeper.use(shards.catalog(), spare).thenApply(before -> spare))
+                .exceptionally(failure -> {
+                    throw BrokerException.of(
+                            Reason.OUTCOME_UNKNOWN,
+                            "topic '%s' is deleted, but the master key may be the same as before (%s); change it as docs/how-to/encrypt-what-is-stored.md says"
+                                    .formatted(topic, Failures.cause(failure).getMessage()));
+                });
+    }
+
+    /** The shards' leaders wrap the other keys anew by themselves, also when nobody waits for it. */
+    private CompletableFuture<Boolean> settled(int looks) {
+        boolean isSettled = seals.isSettled();
+        return isSettled || looks == 0
+                ? CompletableFuture.completedFuture(isSettled)
+                : CompletableFuture.supplyAsync(() -> looks - 1, SOON).thenCompose(this::settled);
+    }
+
+    private Shredded result(String topic, long masterKeyId, boolean isComplete) {
+        List<Shredded.RetiredKey> destroy = keyring.before(masterKeyId).stream()
+                .map(given -> new Shredded.RetiredKey(Keyring.name(given.key().id()), given.line()))
+                .toList();
+        return new Shredded(topic, Keyring.name(masterKeyId), destroy, isComplete);
+    }
+}
