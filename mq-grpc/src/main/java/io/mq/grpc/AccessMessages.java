@@ -9,14 +9,17 @@ import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.AccessAdministration.NewToken;
+import io.mq.core.session.Audit;
 import io.mq.proto.AccessRule;
 import io.mq.proto.Caller;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.ExplainAccessResponse;
+import io.mq.proto.ListAuditEventsResponse;
 import io.mq.proto.Quota;
 import io.mq.proto.Token;
 import io.mq.proto.User;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -118,6 +121,19 @@ final class AccessMessages {
         ExplainAccessResponse.Builder message =
                 ExplainAccessResponse.newBuilder().setAllowed(decision.isAllowed());
         decision.rule().ifPresent(rule -> message.setRule(toProto(rule)));
+        return message.build();
+    }
+
+    static ListAuditEventsResponse toProto(List<Audit.Event> events) {
+        ListAuditEventsResponse.Builder message = ListAuditEventsResponse.newBuilder();
+        events.forEach(event -> message.addEventsBuilder()
+                .setTime(Times.toProto(event.time()))
+                .setUser(event.user())
+                .setAddress(event.address())
+                .setAction(event.action())
+                .setObject(event.object())
+                .setOutcome(event.outcome().text())
+                .setDetail(event.detail()));
         return message.build();
     }
 }

@@ -31,6 +31,8 @@ import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.Leader;
 import io.mq.proto.ListAccessRulesRequest;
 import io.mq.proto.ListAccessRulesResponse;
+import io.mq.proto.ListAuditEventsRequest;
+import io.mq.proto.ListAuditEventsResponse;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListQuotasResponse;
 import io.mq.proto.ListTokensRequest;
@@ -302,6 +304,13 @@ final class AdminService extends AdminServiceImplBase {
                         request.getUser().isEmpty() ? Optional.empty() : Optional.of(request.getUser()),
                         request.getOperation(),
                         request.getResource())));
+    }
+
+    @Override
+    public void listAuditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> caller) {
+        answers.send(
+                caller,
+                () -> calls.ofCurrentCall().access().audit(request.getLimit()).thenApply(AccessMessages::toProto));
     }
 
     private PingResponse echo(PingRequest request) {

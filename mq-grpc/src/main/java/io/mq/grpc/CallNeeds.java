@@ -57,7 +57,8 @@ final class CallNeeds {
                 "ListTokens",
                 "CreateToken",
                 "DeleteToken",
-                "ExplainAccess");
+                "ExplainAccess",
+                "ListAuditEvents");
         put(
                 MessageQueueServiceGrpc.SERVICE_NAME,
                 Need.ASKED_IN_CALL,

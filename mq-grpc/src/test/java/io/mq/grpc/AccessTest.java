@@ -56,6 +56,7 @@ import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.ListAccessRulesRequest;
+import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListTokensRequest;
@@ -181,6 +182,7 @@ class AccessTest {
                                 .build(),
                         DeleteQuotaRequest.newBuilder().setRole("r").build(),
                         ListTokensRequest.getDefaultInstance(),
+                        ListAuditEventsRequest.getDefaultInstance(),
                         CreateTokenRequest.newBuilder()
                                 .setLabel("job")
                                 .setOwner("admin")

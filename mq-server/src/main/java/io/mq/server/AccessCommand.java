@@ -293,4 +293,16 @@ final class AccessCommand {
     int deleteToken(@Parameters(paramLabel = "ID") String id) throws InterruptedException {
         return rest.call("DELETE", "/access/tokens/" + rest.encoded(id), "");
     }
+
+    @Command(name = "audit", description = "List the last changes, refusals and failed sign-ins at the node of --url.")
+    int audit(
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "How many, up to 1000. Default: 100.")
+                    int limit)
+            throws InterruptedException {
+        return rest.call("GET", "/access/audit?limit=" + limit, "");
+    }
 }

@@ -93,4 +93,13 @@ class AccessCommandTest {
         assertThat(Json.of(Map.of("a\"", List.of("\\", "\n", "é 😀"))))
                 .isEqualTo("{\"a\\\"\":[\"\\\\\",\"\\u000a\",\"é 😀\"]}");
     }
+
+    @Test
+    void quotaHasOnlyTheBoundsThatAreGiven() {
+        assertThat(access("set-quota", "role:job", "--publish-messages=50", "--topics=0"))
+                .isZero();
+
+        assertThat(asked)
+                .containsExactly("PUT /api/v1/access/quotas {\"role\":\"job\",\"publishMessages\":50,\"topics\":0}");
+    }
 }

@@ -205,6 +205,7 @@ class OpenApiIT {
                 JSON,
                 "{\"label\":\"job\",\"owner\":\"u\",\"expiresIn\":\"90d\",\"limits\":[\"publish topic:t\"]}");
         call(200, "GET", a + "/tokens");
+        call(200, "GET", a + "/audit?limit=5");
         call(404, "DELETE", a + "/tokens/none");
         call(204, "DELETE", a + "/users/u");
         call(200, "GET", "/metrics");

@@ -72,10 +72,27 @@ class SecureIT {
                 assertThat(listTopics(server, nobody)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, guesser)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
+                assertNamesForgeNoLines(server, administrator);
             }
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
         }
+    }
+
+    /** A name with a line break in it makes no header of an answer, no line of the log and no row of the audit. */
+    private static void assertNamesForgeNoLines(ServerProcess server, Login login) throws Exception {
+        URI user = URI.create(server.httpUrl() + "/api/v1/access/users/x%0D%0AForged:%20yes%1B");
+        HttpResponse<String> refusal =
+                login.http().send(login.request(user).DELETE().build(), BodyHandlers.ofString());
+        assertThat(refusal.statusCode()).isEqualTo(400);
+        assertThat(refusal.headers().firstValue("Forged")).isEmpty();
+
+        URI audit = URI.create(server.httpUrl() + "/api/v1/access/audit");
+        String table = login.http()
+                .send(login.request(audit).header("Accept", "text/plain").build(), BodyHandlers.ofString())
+                .body();
+        assertThat(table).contains("user or password is wrong", "user x??Forged: yes?");
+        assertThat(table + server.errors()).doesNotContain("\nForged");
     }
 
     @Test

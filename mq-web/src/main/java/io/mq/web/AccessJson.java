@@ -10,6 +10,7 @@ import io.mq.core.access.Quota;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.session.AccessAdministration.NewToken;
+import io.mq.core.session.Audit;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -231,4 +232,22 @@ final class AccessJson {
                     decision.rule().map(AccessRule::toString).orElse(null));
         }
     }
+
+    /** One line of the audit; what the line does not say is empty. */
+    public record AuditEvent(
+            String time, String user, String address, String action, String object, String outcome, String detail) {
+
+        static AuditEvent of(Audit.Event event) {
+            return new AuditEvent(
+                    event.time().toString(),
+                    event.user(),
+                    event.address(),
+                    event.action(),
+                    event.object(),
+                    event.outcome().text(),
+                    event.detail());
+        }
+    }
+
+    public record AuditEventList(List<AuditEvent> events) {}
 }

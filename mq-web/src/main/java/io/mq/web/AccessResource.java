@@ -3,6 +3,8 @@ package io.mq.web;
 import io.mq.core.session.Session;
 import io.mq.web.AccessJson.AddRule;
 import io.mq.web.AccessJson.AlterUser;
+import io.mq.web.AccessJson.AuditEvent;
+import io.mq.web.AccessJson.AuditEventList;
 import io.mq.web.AccessJson.CreateToken;
 import io.mq.web.AccessJson.CreateUser;
 import io.mq.web.AccessJson.CreatedToken;
@@ -17,10 +19,12 @@ import io.mq.web.AccessJson.TokenList;
 import io.mq.web.AccessJson.UserDetails;
 import io.mq.web.AccessJson.UserList;
 import io.mq.web.request.Required;
+import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.POST;
@@ -164,6 +168,17 @@ public class AccessResource {
             @QueryParam("operation") @Required String operation,
             @QueryParam("resource") @Required String resource) {
         return Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource));
+    }
+
+    /** Each node has an audit of its own. */
+    @GET
+    @Path("audit")
+    public CompletionStage<AuditEventList> audit(
+            @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit) {
+        return session.access()
+                .audit(limit)
+                .thenApply(events ->
+                        new AuditEventList(events.stream().map(AuditEvent::of).toList()));
     }
 
     private static Response created(Object entity) {

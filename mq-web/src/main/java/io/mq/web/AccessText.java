@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import io.mq.web.AccessJson.AuditEvent;
+import io.mq.web.AccessJson.AuditEventList;
 import io.mq.web.AccessJson.CreatedToken;
 import io.mq.web.AccessJson.Explanation;
 import io.mq.web.AccessJson.Me;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Users, tokens, rules and keys as tables and sentences, for whoever asks for plain text. */
 @Provider
@@ -87,6 +90,12 @@ public class AccessText implements MessageBodyWriter<Record> {
         if (content instanceof QuotaJson quota) {
             return text(new QuotaList(List.of(quota)));
         }
+        if (content instanceof AuditEventList list) {
+            return table(
+                    List.of("time", "user", "address", "action", "object", "outcome", "detail"),
+                    list.events(),
+                    AccessText::row);
+        }
         if (content instanceof CreatedToken created) {
             return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
         }
@@ -128,5 +137,19 @@ public class AccessText implements MessageBodyWriter<Record> {
                 token.label(),
                 token.expiresAt() == null ? "never" : token.expiresAt(),
                 token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()));
+    }
+
+    /** Callers choose some of these texts, which must neither begin a row nor steer the reader's terminal. */
+    private static List<String> row(AuditEvent event) {
+        return Stream.of(
+                        event.time(),
+                        event.user(),
+                        event.address(),
+                        event.action(),
+                        event.object(),
+                        event.outcome(),
+                        event.detail())
+                .map(text -> text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?"))
+                .toList();
     }
 }

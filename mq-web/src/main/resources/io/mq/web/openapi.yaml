@@ -796,6 +796,23 @@ paths:
         '403': { $ref: '#/components/responses/Denied' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/audit:
+    get:
+      operationId: listAuditEvents
+      tags: [access]
+      summary: List the last changes, refusals and failed sign-ins in this node's audit
+      parameters:
+        - { name: limit, in: query, schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }, description: How many at most; 0 for 100 }
+      responses:
+        '200':
+          description: The events, the oldest first
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/AuditEventList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '401': { $ref: '#/components/responses/SignIn' }
+        '403': { $ref: '#/components/responses/Denied' }
+        default: { $ref: '#/components/responses/Problem' }
   /metrics:
     get:
       operationId: metrics
@@ -1344,6 +1361,22 @@ components:
       properties:
         allowed: { type: boolean }
         rule: { type: string, description: That decides; missing where none is about it }
+    AuditEvent:
+      type: object
+      required: [time, user, address, action, object, outcome, detail]
+      properties:
+        time: { type: string, format: date-time }
+        user: { type: string, description: Empty for somebody who has not signed in }
+        address: { type: string }
+        action: { type: string }
+        object: { type: string }
+        outcome: { type: string, enum: [done, refused, failed] }
+        detail: { type: string }
+    AuditEventList:
+      type: object
+      required: [events]
+      properties:
+        events: { type: array, items: { $ref: '#/components/schemas/AuditEvent' } }
     TopicMetrics:
       type: object
       required: [topic, messages, bytes, publishedMessages, publishedBytes, publishedPerSecond, deliveredMessages, deliveredBytes, deliveredPerSecond, partitions]

@@ -39,6 +39,11 @@ import java.util.stream.Collectors;
  */
 public final class AccessAdministration {
 
+    private static final int EVENTS_DEFAULT = 100;
+
+    /** So many fit the 4 MiB that gRPC clients take by default. */
+    private static final int EVENTS_MAX = 1_000;
+
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
@@ -254,6 +259,25 @@ public final class AccessAdministration {
 
     private static Subject requireValid(Subject subject) {
         return new Subject(subject.kind(), Subject.requireValidName("subject", subject.name()));
+    }
+
+    // --- audit ---
+
+    /**
+     * The last events of this node's audit, the oldest first.
+     *
+     * @param limit how many at most; 0 for the default
+     */
+    public CompletableFuture<List<Audit.Event>> audit(int limit) {
+        requireAdministrator();
+        if (limit < 0 || limit > EVENTS_MAX) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "limit must be from 1 to %d, found %d; older events are in audit/ in the data directory"
+                            .formatted(EVENTS_MAX, limit),
+                    Map.of("field", "limit"));
+        }
+        return trail.audit().last(limit == 0 ? EVENTS_DEFAULT : limit);
     }
 
     // --- tokens ---

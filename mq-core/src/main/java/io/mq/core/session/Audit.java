@@ -1,6 +1,9 @@
 package io.mq.core.session;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 
 /** Keeps who has changed something, and who was kept from it. */
 @FunctionalInterface
@@ -14,7 +17,12 @@ public interface Audit {
         /** By the rules, or for want of the right credentials. */
         REFUSED,
         /** For another reason, or nobody knows whether it was done. */
-        FAILED
+        FAILED;
+
+        /** As people read it. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /**
@@ -30,4 +38,9 @@ public interface Audit {
 
     /** Does not wait. */
     void add(Event event);
+
+    /** The last events that are kept, at most so many, the oldest first. Does not wait. */
+    default CompletableFuture<List<Event>> last(int eventsMax) {
+        return CompletableFuture.completedFuture(List.of());
+    }
 }

@@ -24,6 +24,10 @@ final class Trail {
         this.address = address;
     }
 
+    Audit audit() {
+        return audit;
+    }
+
     String address() {
         return address;
     }

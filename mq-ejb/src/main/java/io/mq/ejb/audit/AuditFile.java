@@ -1,5 +1,7 @@
 package io.mq.ejb.audit;
 
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import io.mq.core.session.Audit;
 import jakarta.json.Json;
 import jakarta.json.JsonObjectBuilder;
@@ -9,8 +11,9 @@ import java.lang.System.Logger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +22,7 @@ import java.util.logging.FileHandler;
 import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.stream.IntStream;
 
 /**
  * Keeps each event as a line of JSON, in files that are turned over by size. Written on a thread of its own, so that a slow
@@ -37,11 +41,13 @@ public final class AuditFile implements Audit, Closeable {
 
     private static final long STOP_SECONDS = 2;
 
+    private final Path directory;
     private final FileHandler file;
     private final AtomicLong missing = new AtomicLong();
     private final ThreadPoolExecutor writer;
 
-    private AuditFile(FileHandler file) {
+    private AuditFile(Path directory, FileHandler file) {
+        this.directory = directory;
         this.file = file;
         this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
             Thread thread = new Thread(task, "mq-audit");
@@ -58,7 +64,7 @@ public final class AuditFile implements Audit, Closeable {
         FileHandler file = new FileHandler(pattern, Math.max(1, bytesMax / FILES), FILES, true);
         file.setEncoding(StandardCharsets.UTF_8.name());
         file.setFormatter(new Lines());
-        return new AuditFile(file);
+        return new AuditFile(directory, file);
     }
 
     @Override
@@ -67,6 +73,20 @@ public final class AuditFile implements Audit, Closeable {
             writer.execute(() -> write(event));
         } catch (RejectedExecutionException e) {
             missing.incrementAndGet();
+        }
+    }
+
+    /** The writer's thread reads, so all earlier events are there and no file is turned over meanwhile. */
+    @Override
+    public CompletableFuture<List<Event>> last(int eventsMax) {
+        List<Path> files = IntStream.range(0, FILES)
+                .mapToObj(age -> directory.resolve(PATTERN.replace("%g", Integer.toString(age))))
+                .toList();
+        try {
+            return CompletableFuture.supplyAsync(() -> AuditTail.read(files, eventsMax), writer);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(BrokerException.of(
+                    Reason.BROKER_BUSY, "too many events wait to be written to the audit; ask again"));
         }
     }
 
@@ -95,7 +115,7 @@ public final class AuditFile implements Audit, Closeable {
         add(line, "address", event.address());
         add(line, "action", event.action());
         add(line, "object", event.object());
-        add(line, "outcome", event.outcome().name().toLowerCase(Locale.ROOT));
+        add(line, "outcome", event.outcome().text());
         add(line, "detail", event.detail());
         return line.build().toString();
     }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,5 +55,32 @@ class AuditFileTest {
         }
         assertThat(bytes).isBetween(50_000L, 130_000L);
         assertThat(Files.readString(root.resolve("audit.0.jsonl"))).contains("number 1999");
+    }
+
+    @Test
+    void lastEventsAreReadAcrossFiles() throws IOException {
+        List<Event> events = IntStream.range(0, 1_500)
+                .mapToObj(i -> event("Zoë\n", "topic " + i))
+                .toList();
+        try (AuditFile audit = AuditFile.open(root, 1 << 20)) {
+            assertThat(audit.last(10).join()).isEmpty();
+            events.forEach(audit::add);
+
+            assertThat(audit.last(1_000).join()).isEqualTo(events.subList(500, 1_500));
+            assertThat(root.resolve("audit.1.jsonl")).exists();
+        }
+    }
+
+    @Test
+    void gapsAreShownToTheReader() throws IOException {
+        Files.writeString(
+                root.resolve("audit.0.jsonl"), "{\"time\":\"2026-01-01T00:00:00Z\",\"missing\":7}\n{\"time\":\"20");
+        try (AuditFile audit = AuditFile.open(root, 1 << 20)) {
+            assertThat(audit.last(10).join())
+                    .extracting(Event::detail)
+                    .satisfiesExactly(
+                            first -> assertThat(first).startsWith("7 events"),
+                            second -> assertThat(second).contains("damaged"));
+        }
     }
 }

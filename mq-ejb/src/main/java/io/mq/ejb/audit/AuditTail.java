@@ -1,0 +1,93 @@
+package io.mq.ejb.audit;
+
+import io.mq.core.session.Audit.Event;
+import io.mq.core.session.Audit.Outcome;
+import jakarta.json.Json;
+import jakarta.json.JsonException;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonReaderFactory;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Reads the last events of an {@link AuditFile}, from the end of its files, which may be very large. */
+final class AuditTail {
+
+    /** A line has about 200 bytes; the span is doubled where it was too short. */
+    private static final int SPAN_BYTES_MIN = 32 << 10;
+
+    /** A damaged file without line ends must not fill the heap. */
+    private static final int SPAN_BYTES_MAX = 8 << 20;
+
+    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
+
+    private AuditTail() {}
+
+    /**
+     * @param files the newest first
+     * @return the oldest first
+     */
+    static List<Event> read(List<Path> files, int eventsMax) {
+        List<String> lines = new ArrayList<>();
+        for (Path file : files) {
+            if (lines.size() < eventsMax && Files.exists(file)) {
+                lines.addAll(0, lastLines(file, eventsMax - lines.size()));
+            }
+        }
+        return lines.stream().map(AuditTail::event).toList();
+    }
+
+    private static List<String> lastLines(Path path, int count) {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            for (int span = SPAN_BYTES_MIN; ; span *= 2) {
+                byte[] end = new byte[(int) Math.min(span, file.length())];
+                file.seek(file.length() - end.length);
+                file.readFully(end);
+                List<String> lines =
+                        new String(end, StandardCharsets.UTF_8).lines().toList();
+                // The first line of a span may be the rest of one, so one more is needed.
+                if (lines.size() > count || end.length < span || span >= SPAN_BYTES_MAX) {
+                    return lines.subList(Math.max(0, lines.size() - count), lines.size());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Event event(String line) {
+        try (JsonReader reader = READERS.createReader(new StringReader(line))) {
+            JsonObject json = reader.readObject();
+            Instant time = Instant.parse(json.getString("time", ""));
+            if (json.containsKey("missing")) {
+                return gap(time, json.get("missing") + " events came faster than they were written");
+            }
+            return new Event(
+                    time,
+                    json.getString("user", ""),
+                    json.getString("address", ""),
+                    json.getString("action", ""),
+                    json.getString("object", ""),
+                    Outcome.valueOf(json.getString("outcome", "").toUpperCase(Locale.ROOT)),
+                    json.getString("detail", ""));
+        } catch (JsonException | DateTimeException | IllegalArgumentException e) {
+            return gap(Instant.EPOCH, "a line is damaged; look at it in audit/ in the data directory");
+        }
+    }
+
+    /** The reader of an audit has to see that something is missing. */
+    private static Event gap(Instant time, String why) {
+        return new Event(time, "", "", "audit", "", Outcome.FAILED, why);
+    }
+}
