@@ -1,5 +1,5 @@
-# A cluster of three nodes. Needs an image (Containerfile) and a secret mq-tls with the files node.p12, authority.p12 and
-# password; docs/how-to/run-a-cluster.md says how to make both. Where the cluster's domain is not cluster.local, or the
+# A cluster of three nodes with TLS and sign-in. Needs an image (Containerfile) and a secret mq-security with what 'mq secure'
+# writes; docs/how-to/run-a-cluster.md says how to make both. Where the cluster's domain is not cluster.local, or the
 # namespace not default, the names below and in the certificate change.
 ---
 # Where clients find a node that is ready.
@@ -15,7 +15,7 @@ spec:
   ports:
     - name: grpc
       port: 50051
-    - name: http
+    - name: https
       port: 8080
 ---
 # Where the nodes find each other: before they are ready, since they are not ready without each other.
@@ -99,12 +99,18 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: MQ_ACCESS_SIGN_IN
+              value: required
+            - name: MQ_TLS_CERTIFICATE
+              value: /etc/mq/security/server.pem
+            - name: MQ_TLS_CLIENT_AUTHORITY
+              value: /etc/mq/security/ca.pem
             - name: MQ_CLUSTER_TLS_KEYSTORE
-              value: /etc/mq/tls/node.p12
-            - name: MQ_CLUSTER_TLS_KEYSTORE_PASSWORD_FILE
-              value: /etc/mq/tls/password
+              value: /etc/mq/security/node.pem
             - name: MQ_CLUSTER_TLS_TRUSTSTORE
-              value: /etc/mq/tls/authority.p12
+              value: /etc/mq/security/nodes-ca.pem
+            - name: MQ_ACCESS_FIRST_ADMINISTRATOR_FILE
+              value: /etc/mq/security/first-administrator.properties
           args:
             - --node-id=$(POD_NAME)
             - --data-dir=/var/lib/mq/data
@@ -116,7 +122,7 @@ spec:
           ports:
             - name: grpc
               containerPort: 50051
-            - name: http
+            - name: https
               containerPort: 8080
             - name: cluster
               containerPort: 7800
@@ -126,20 +132,23 @@ spec:
           startupProbe:
             httpGet:
               path: /health/live
-              port: http
+              port: https
+              scheme: HTTPS
             periodSeconds: 5
             failureThreshold: 60
           livenessProbe:
             httpGet:
               path: /health/live
-              port: http
+              port: https
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /health/ready
-              port: http
+              port: https
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -156,16 +165,16 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/mq
-            - name: tls
-              mountPath: /etc/mq/tls
+            - name: security
+              mountPath: /etc/mq/security
               readOnly: true
             # The application server unpacks itself here.
             - name: tmp
               mountPath: /tmp
       volumes:
-        - name: tls
+        - name: security
           secret:
-            secretName: mq-tls
+            secretName: mq-security
             defaultMode: 0440
         - name: tmp
           emptyDir: {}

@@ -121,6 +121,11 @@ class SecureIT {
         Login administrator = SecuredDirectory.secure(options.get(0), "--new-authority", authority.toString());
         SecuredDirectory.secure(options.get(1), "--authority", authority.toString());
         SecuredDirectory.secure(options.get(2), "--authority", authority.toString());
+        // The administrator comes as in the Kubernetes manifests: all nodes are given one file, which stays.
+        Path secret = Files.move(
+                options.get(0).dataDirectory().resolve("security/first-administrator.properties"),
+                directory.resolve("secret"));
+        options.replaceAll(each -> each.with("mq.access.first-administrator-file", secret.toString()));
         List<ServerProcess> servers = new ArrayList<>();
         try {
             for (ServerOptions each : options) {
@@ -140,6 +145,7 @@ class SecureIT {
                 assertThat(get(server, administrator, "/api/v1/topics/orders").statusCode())
                         .isEqualTo(200);
             }
+            assertThat(secret).exists();
         } finally {
             servers.forEach(ServerProcess::kill);
         }

@@ -1,8 +1,10 @@
 package io.mq.core.config;
 
 import io.mq.core.access.SignIn;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Who may come in: {@code mq.access.…}. */
 public final class AccessSettings {
@@ -35,6 +37,12 @@ public final class AccessSettings {
             "true, false",
             "Whether gRPC's reflection, by which tools learn what calls there are, needs no user where others sign in.",
             text -> Boolean.valueOf(oneOf(text, "true", "false")));
+
+    public static final Setting<Optional<Path>> FIRST_ADMINISTRATOR_FILE = GROUP.file(
+            "mq.access.first-administrator-file",
+            "readable file as 'mq secure' writes it; empty for none",
+            "A first-administrator.properties outside the data directory, such as in a secret. It is left as it is,"
+                    + " and used only while there is no user at all.");
 
     public static final Setting<Long> AUDIT_BYTES = GROUP.bytes(
             "mq.access.audit-bytes",

@@ -114,7 +114,7 @@ public class BrokerBean {
                     singleSignOn.<OtherUsers>map(users -> users).orElseGet(this::containerUsers),
                     audit(),
                     SessionPlatform.real());
-            FirstAdministrator.admit(broker);
+            FirstAdministrator.admit(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
             metrics.addSignInsOf(sessions);
             tls.forClients().ifPresent(metrics::addExpiryOf);
         } catch (StartupException e) {

@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An administrator whom {@code mq secure} has left in the data directory while no node ran. Made by a command like all
- * others, once, and for all nodes.
+ * An administrator whom {@code mq secure} has left in the data directory, or in a file that a setting names. Made by a command
+ * like all others, once, and for all nodes.
  */
 final class FirstAdministrator {
 
@@ -50,12 +50,15 @@ final class FirstAdministrator {
     /**
      * Has the broker keep the administrator, as soon as it can.
      *
+     * @param given a file that stays, and counts only while there is no user
      * @throws StartupException where the file cannot be read
      */
-    static void admit(Broker broker) {
+    static void admit(Broker broker, Optional<Path> given) {
         Path file = broker.status().dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
             new FirstAdministrator(broker, file, read(file)).admit();
+        } else {
+            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path)).admitIfFirst());
         }
     }
 
@@ -91,17 +94,31 @@ final class FirstAdministrator {
                 .user(user.name())
                 .filter(present -> present.origin().equals(user.origin()))
                 .isPresent();
-        var whenKept = (isDone ? CompletableFuture.completedFuture(false) : put())
+        var whenKept = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
                 .thenRun(this::delete)
-                .exceptionally(this::tryAgain);
+                .exceptionally(failure -> tryAgain(failure, this::admit));
+    }
+
+    /** A node that has lost its data knows no users until it has caught up, and must not bring back a deleted one. */
+    private void admitIfFirst() {
+        var unused = broker.caughtUp()
+                .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
+                        ? put(Expected.NOTHING)
+                        : CompletableFuture.completedFuture(false))
+                .thenAccept(isNew -> {
+                    if (isNew) {
+                        LOG.log(Level.INFO, "''{0}'' is an administrator", user.name());
+                    }
+                })
+                .exceptionally(failure -> tryAgain(failure, this::admitIfFirst));
     }
 
     /** Users come with a feature level that data of an older version does not have yet. */
-    private CompletableFuture<Boolean> put() {
+    private CompletableFuture<Boolean> put(Expected expected) {
         CompletableFuture<?> ready = broker.status().featureLevel() < Levels.SECURITY
                 ? broker.cluster().upgrade()
                 : CompletableFuture.completedFuture(null);
-        return ready.thenCompose(done -> broker.accessEntries().put(user.toEntry(), Expected.ANYTHING));
+        return ready.thenCompose(done -> broker.accessEntries().put(user.toEntry(), expected));
     }
 
     private void delete() {
@@ -113,12 +130,12 @@ final class FirstAdministrator {
         }
     }
 
-    private Void tryAgain(Throwable failure) {
+    private Void tryAgain(Throwable failure, Runnable attempt) {
         Throwable cause = Failures.cause(failure);
         boolean isStopping = cause instanceof BrokerException refusal && refusal.reason() == Reason.SHUTTING_DOWN;
         if (!isStopping) {
             LOG.log(Level.INFO, "''{0}'' is no administrator yet: {1}", user.name(), cause.getMessage());
-            later.execute(this::admit);
+            later.execute(attempt);
         }
         return null;
     }
