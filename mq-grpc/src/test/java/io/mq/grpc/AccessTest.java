@@ -205,6 +205,10 @@ class AccessTest {
         put(new User("admin", hash("right"), Set.of("admin"), ""));
         put(new User("stranger", hash("right"), Set.of(), ""));
         server.broker().topics().create(ORDERS, 1, TopicConfig.DEFAULTS).join();
+        AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
+                .toEntry();
+        server.broker().accessEntries().put(revoked, Expected.NOTHING).join();
+        server.broker().accessEntries().delete(revoked.key()).join();
         put(AccessToken.of("mq_ended", "admin", "old", Instant.EPOCH, Optional.of(Instant.EPOCH), List.of())
                 .toEntry());
     }
@@ -240,7 +244,7 @@ class AccessTest {
 
     private void assertAnswers(MethodDescriptor<?, ?> method) throws Exception {
         assertThat(call(method, null)).as("without credentials").isEqualTo(Code.UNAUTHENTICATED);
-        for (String wrong : List.of("Bearer mq_unknown", "Bearer mq_ended", "Digest x")) {
+        for (String wrong : List.of("Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x")) {
             assertThat(call(method, wrong)).as(wrong).isEqualTo(Code.UNAUTHENTICATED);
         }
         assertThat(call(method, basic("stranger", "right")))
@@ -318,6 +322,37 @@ class AccessTest {
     }
 
     @Test
+    void openStreamsEndWithTheirPasswordOrToken() {
+        put(new User("reader", hash("right"), Set.of("consumer"), ""));
+        AccessEntry token = AccessToken.of("mq_job", "admin", "job", Instant.EPOCH, Optional.empty(), List.of())
+                .toEntry();
+        put(token);
+        Tail byPassword = subscribe("reader");
+        Tail byToken = subscribe(sending("Bearer mq_job"));
+        Tail other = subscribe("admin");
+
+        put(new User("reader", hash("changed"), Set.of("consumer"), ""));
+        server.broker().accessEntries().delete(token.key()).join();
+
+        assertThat(byPassword.awaitEnd().getStatus().getCode()).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(byToken.awaitEnd().getStatus().getCode()).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(other.end()).isEmpty();
+    }
+
+    @Test
+    void oversizedTokenEndsOnlyItsOwnCall() throws Exception {
+        MethodDescriptor<?, ?> ping = AdminServiceGrpc.getPingMethod();
+        Tail other = subscribe("admin");
+
+        assertThat(call(ping, "Bearer mq_" + "x".repeat(7_000))).isEqualTo(Code.UNAUTHENTICATED);
+        // HTTP/2 itself refuses headers beyond the size that the server has announced.
+        assertThat(call(ping, "Bearer mq_" + "x".repeat(1 << 20))).isEqualTo(Code.INTERNAL);
+
+        assertThat(call(ping, basic("admin", "right"))).isEqualTo(Code.OK);
+        assertThat(other.end()).isEmpty();
+    }
+
+    @Test
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
         put(new io.mq.core.access.Quota(
                         Subject.user("stranger"), Map.of(Bound.PUBLISH_BYTES, 100_000L, Bound.CONSUME_BYTES, 100_000L))
@@ -374,14 +409,22 @@ class AccessTest {
     }
 
     private static ClientInterceptor signedIn(String user) {
+        return sending(basic(user, "right"));
+    }
+
+    private static ClientInterceptor sending(String authorization) {
         Metadata headers = new Metadata();
-        headers.put(SignedCalls.AUTHORIZATION, basic(user, "right"));
+        headers.put(SignedCalls.AUTHORIZATION, authorization);
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     private Tail subscribe(String user) {
+        return subscribe(signedIn(user));
+    }
+
+    private Tail subscribe(ClientInterceptor credentials) {
         return Tail.reading(
-                server.calls().withInterceptors(signedIn(user)),
+                server.calls().withInterceptors(credentials),
                 SubscribeRequest.newBuilder().setTopic(ORDERS).build());
     }
 }

@@ -68,6 +68,10 @@ class SecureIT {
                         .isEqualTo(200);
                 assertThat(get(server, nobody, "/api/v1/topics").statusCode()).isEqualTo(401);
                 assertThat(get(server, guesser, "/api/v1/topics").statusCode()).isEqualTo(401);
+                for (String page : List.of("/metrics", "/openapi", "//metrics", "/health/../metrics")) {
+                    assertThat(get(server, nobody, page).statusCode()).as(page).isEqualTo(401);
+                }
+                assertThat(get(server, nobody, "/health").body()).contains("UP").doesNotContain("data");
                 assertThat(listTopics(server, administrator)).isEqualTo(Status.Code.OK);
                 assertThat(listTopics(server, nobody)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, guesser)).isEqualTo(Status.Code.UNAUTHENTICATED);

@@ -119,6 +119,32 @@ class TlsIT {
     }
 
     @Test
+    void chainOfFiftyIsRefusedAndAShortOneOfTheSameAuthorityIsServed() throws Exception {
+        List<String> chain = new ArrayList<>();
+        String signer = "ca";
+        for (int depth = 1; depth <= 50; depth++) {
+            files.certificate("link" + depth, signer, KEY, "basicConstraints=CA:true", "keyUsage=keyCertSign");
+            signer = "link" + depth;
+            chain.add(0, signer + ".pem");
+        }
+        files.join("long.chain", chain.toArray(String[]::new));
+        files.certificate("far", signer, KEY, "extendedKeyUsage=clientAuth");
+        files.certificate("near", "link1", KEY, "extendedKeyUsage=clientAuth");
+
+        // With TLS 1.2 the server finishes the handshake only once it has taken the client's certificate.
+        String finished = "<<< .*Finished";
+        for (String address : addresses()) {
+            assertThat(openssl(address, "-alpn h2 -tls1_2 -msg -cert far.pem -key far.key -cert_chain long.chain")
+                            .output())
+                    .contains("ServerHelloDone")
+                    .doesNotContainPattern(finished);
+            assertThat(openssl(address, "-alpn h2 -tls1_2 -msg -cert near.pem -key near.key -cert_chain link1.pem")
+                            .output())
+                    .containsPattern(finished);
+        }
+    }
+
+    @Test
     void opensslFindsNothingOfThePast() throws IOException {
         for (String address : addresses()) {
             assertThat(openssl(address, "-alpn h2").output())

@@ -3,6 +3,7 @@ package io.mq.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
@@ -77,6 +78,10 @@ class AccessTest {
         server.broker().topics().create("orders", 1, TopicConfig.DEFAULTS).join();
         put("admin", "admin");
         put("stranger");
+        AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
+                .toEntry();
+        server.broker().accessEntries().put(revoked, Expected.NOTHING).join();
+        server.broker().accessEntries().delete(revoked.key()).join();
         AccessToken ended =
                 AccessToken.of("mq_ended", "admin", "old", Instant.EPOCH, Optional.of(Instant.EPOCH), List.of());
         server.broker().accessEntries().put(ended.toEntry(), Expected.NOTHING).join();
@@ -113,7 +118,8 @@ class AccessTest {
 
     private static void assertAnswers(String operation) throws Exception {
         boolean isProbe = FOR_PROBES.contains(operation);
-        for (String credentials : new String[] {null, "Bearer mq_unknown", "Bearer mq_ended", "Digest x"}) {
+        for (String credentials :
+                new String[] {null, "Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x"}) {
             assertThat(ask(operation, credentials).statusCode())
                     .as("with credentials " + credentials)
                     .isEqualTo(isProbe && credentials == null ? 200 : 401);
