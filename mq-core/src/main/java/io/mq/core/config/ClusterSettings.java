@@ -83,6 +83,15 @@ public final class ClusterSettings {
             "readable file with the password and nothing else; empty for that of the keystore",
             "Where the password of the truststore is read.");
 
+    public static final Setting<TlsStage> TLS_STAGE = GROUP.add(
+            "mq.cluster.tls.stage",
+            "name",
+            "require",
+            "accept, dial, require",
+            "For switching TLS between nodes on while the cluster serves: the node accepts TLS beside plain text;"
+                    + " it also dials with TLS; it refuses plain text. Only the last keeps strangers out.",
+            TlsStage::parse);
+
     public static final Setting<Duration> ELECTION_TIMEOUT = GROUP.duration(
             "mq.cluster.election-timeout",
             "500ms",

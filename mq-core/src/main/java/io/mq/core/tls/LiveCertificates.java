@@ -1,5 +1,6 @@
 package io.mq.core.tls;
 
+import io.mq.core.config.TlsStage;
 import io.mq.core.error.StartupException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -36,6 +37,7 @@ public final class LiveCertificates {
     private final String setting;
     private final Supplier<Optional<Contents>> changes;
     private final InstantSource clock;
+    private final TlsStage stage;
     private final RenewableKeyManager keyManager;
     private final RenewableTrustManager trustManager;
 
@@ -72,6 +74,11 @@ public final class LiveCertificates {
      *     nothing of use
      */
     LiveCertificates(String setting, Supplier<Optional<Contents>> changes, InstantSource clock) {
+        this(setting, changes, clock, TlsStage.REQUIRE);
+    }
+
+    LiveCertificates(String setting, Supplier<Optional<Contents>> changes, InstantSource clock, TlsStage stage) {
+        this.stage = stage;
         this.setting = setting;
         this.changes = changes;
         this.clock = clock;
@@ -137,6 +144,11 @@ public final class LiveCertificates {
     /** When the certificate expires, or one that vouches for it. */
     public Instant end() {
         return contents.end();
+    }
+
+    /** For which of the cluster's own connections a node uses these certificates. */
+    public TlsStage stage() {
+        return stage;
     }
 
     Contents contents() {

@@ -52,7 +52,8 @@ public final class NodeFiles {
                                 CertificateFile.open(keystore, password, PASSWORD.key()),
                                 CertificateFile.open(truststore, truststorePassword, TRUSTSTORE_PASSWORD.key()),
                                 address.host())),
-                InstantSource.system()));
+                InstantSource.system(),
+                configuration.get(ClusterSettings.TLS_STAGE)));
     }
 
     private static SettingFile required(

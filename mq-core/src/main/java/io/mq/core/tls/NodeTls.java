@@ -71,7 +71,12 @@ public record NodeTls(
 
     /** What somebody has to see to soon, in sentences. */
     public List<String> problems() {
-        return certificates().stream().flatMap(each -> each.problem().stream()).toList();
+        Optional<String> unfinished = forNodes.filter(nodes -> nodes.stage().takesPlain())
+                .map(nodes ->
+                        "whoever reaches the cluster's ports is taken for a node; once all nodes dial with TLS, take away "
+                                + ClusterSettings.TLS_STAGE.key());
+        return Stream.concat(certificates().stream().flatMap(each -> each.problem().stream()), unfinished.stream())
+                .toList();
     }
 
     private static NodeTls of(

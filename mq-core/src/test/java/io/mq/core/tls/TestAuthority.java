@@ -111,6 +111,13 @@ public final class TestAuthority {
         return certificates(settings());
     }
 
+    /** Of a node whose cluster is changing to TLS. */
+    public Optional<LiveCertificates> certificatesAt(String stage) {
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("mq.cluster.tls.stage", stage);
+        return certificates(settings);
+    }
+
     /** Of somebody who knows the nodes' authority, which is no secret, but has a certificate of this one. */
     public Optional<LiveCertificates> certificatesOfStranger(LiveCertificates node) {
         return certificates()

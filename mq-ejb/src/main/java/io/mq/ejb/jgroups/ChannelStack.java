@@ -123,6 +123,10 @@ final class ChannelStack {
                     StartupFailure.BAD_CONFIGURATION,
                     "mq.cluster.tls.keystore is given, but the stack in mq.cluster.stack has no TCP, which alone carries TLS; use TCP as its transport");
         }
+        if (certificates.stage().takesPlain()) {
+            transport.setSocketFactory(new MixedSockets(certificates));
+            return;
+        }
         transport
                 .tls()
                 .enabled(true)

@@ -57,8 +57,14 @@ final class RatisProperties {
     static Parameters secrets(RatisConfig config) {
         Parameters parameters = new Parameters();
         config.certificates()
+                .filter(certificates -> certificates.stage().dialsTls())
                 .ifPresent(certificates -> GrpcConfigKeys.TLS.setConf(
                         parameters, new GrpcTlsConfig(certificates.keyManager(), certificates.trustManager(), true)));
+        config.certificates()
+                .filter(certificates -> certificates.stage().takesPlain())
+                .ifPresent(certificates -> GrpcConfigKeys.Server.setServicesCustomizer(
+                        parameters,
+                        (server, services) -> server.protocolNegotiator(new MixedNegotiator(certificates))));
         return parameters;
     }
 

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With certificates, nobody comes into the view who has none of the nodes' authority. */
 class ChannelTlsTest {
@@ -36,6 +38,7 @@ class ChannelTlsTest {
     @TempDir
     private static Path authorities;
 
+    private static TestAuthority ourAuthority;
     private static Optional<LiveCertificates> ours;
     private static Optional<LiveCertificates> foreign;
 
@@ -44,7 +47,8 @@ class ChannelTlsTest {
 
     @BeforeAll
     static void create() throws Exception {
-        ours = TestAuthority.create(authorities.resolve("ours")).certificates();
+        ourAuthority = TestAuthority.create(authorities.resolve("ours"));
+        ours = ourAuthority.certificates();
         foreign = TestAuthority.create(authorities.resolve("foreign")).certificatesOfStranger(ours.orElseThrow());
     }
 
@@ -105,6 +109,20 @@ class ChannelTlsTest {
         });
         byte[] request = new byte[100_000];
         assertThat(first.ask("n1", request, SOON)).succeedsWithin(SOON).isEqualTo(request);
+        assertThat(second.ask("n0", request, SOON)).succeedsWithin(SOON).isEqualTo(request);
+    }
+
+    @ParameterizedTest
+    @CsvSource({",accept", "accept,dial", "dial,accept", "dial,require", "require,dial"})
+    void nodesThatAreOneStageApartMeet(String running, String joining) throws IOException {
+        addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
+        addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
+        Peers first = connect(0, Optional.ofNullable(running).flatMap(ourAuthority::certificatesAt));
+        Peers second = connect(1, ourAuthority.certificatesAt(joining));
+
+        await().atMost(SOON).until(() -> ids(first).count() == 2 && ids(second).count() == 2);
+
+        byte[] request = {1, 2, 3};
         assertThat(second.ask("n0", request, SOON)).succeedsWithin(SOON).isEqualTo(request);
     }
 }

@@ -27,6 +27,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With certificates, nobody comes to the log who has none of the nodes' authority. */
 class LogTlsTest {
@@ -39,12 +41,14 @@ class LogTlsTest {
     @TempDir
     private Path directory;
 
+    private static TestAuthority ourAuthority;
     private static Optional<LiveCertificates> ours;
     private static Optional<LiveCertificates> foreign;
 
     @BeforeAll
     static void create() throws Exception {
-        ours = TestAuthority.create(authorities.resolve("ours")).certificates();
+        ourAuthority = TestAuthority.create(authorities.resolve("ours"));
+        ours = ourAuthority.certificates();
         foreign = TestAuthority.create(authorities.resolve("foreign")).certificatesOfStranger(ours.orElseThrow());
     }
 
@@ -99,6 +103,19 @@ class LogTlsTest {
             assertThat(isAnswered(peer, old)).isFalse();
             assertThat(group.leader().journal().submit(command("still shared"))).succeedsWithin(SOON);
             group.awaitAgreement("still shared");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"accept", "dial"})
+    void logIsReachedWithAndWithoutTlsWhileItIsSwitchedOn(String stage) throws Exception {
+        try (ReplicaGroup group = ReplicaGroup.start(directory, ourAuthority.certificatesAt(stage))) {
+            assertThat(group.leader().journal().submit(command("mixed"))).succeedsWithin(SOON);
+
+            RaftPeer peer = group.leader().node().self();
+            assertThat(isAnswered(peer, Optional.empty())).isTrue();
+            assertThat(isAnswered(peer, ours)).isTrue();
+            assertThat(isAnswered(peer, foreign)).isFalse();
         }
     }
 }
