@@ -102,7 +102,12 @@ final class PasswordChecks {
     private Optional<Identity> find(String user, char[] password) {
         Optional<User> known = policy.user(user);
         if (known.isEmpty()) {
-            return others.find(user, password);
+            Optional<Identity> other = others.find(user, password);
+            if (other.isEmpty()) {
+                // A quick refusal would tell a guesser which names exist.
+                Passwords.matchNobody(password);
+            }
+            return other;
         }
         Optional<String> hash = known.get().passwordHash();
         if (hash.isEmpty()) {

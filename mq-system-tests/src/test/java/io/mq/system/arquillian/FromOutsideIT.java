@@ -16,10 +16,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
 import org.jboss.arquillian.junit5.ArquillianExtension;
+import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.EmptyAsset;
 import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
+import org.jboss.shrinkwrap.api.spec.JavaArchive;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +42,10 @@ class FromOutsideIT {
 
     @Deployment
     static EnterpriseArchive deployment() {
-        return TestEar.with();
+        return TestEar.with()
+                .addAsLibrary(ShrinkWrap.create(JavaArchive.class, "users.jar")
+                        .addClass(CompanyUsers.class)
+                        .addAsManifestResource(EmptyAsset.INSTANCE, "beans.xml"));
     }
 
     @BeforeEach
@@ -81,6 +89,21 @@ class FromOutsideIT {
         }
         assertThat(get("/metrics").body()).contains("mq_ready 1.0", "mq_journal_force_seconds_bucket");
         assertThat(get("/openapi").body()).contains("/api/v1/topics/{topic}");
+    }
+
+    @Test
+    void userOfAnIdentityStoreHasItsGroupsAsRoles() throws Exception {
+        assertThat(getAs("carol:right", "/api/v1/access/me").body()).contains("carol", "viewer");
+        assertThat(getAs("carol:right", "/api/v1/cluster").statusCode()).isEqualTo(200);
+        assertThat(getAs("carol:right", "/api/v1/access/users").statusCode()).isEqualTo(403);
+        assertThat(getAs("carol:wrong", "/api/v1/access/me").statusCode()).isEqualTo(401);
+    }
+
+    private HttpResponse<String> getAs(String userAndPassword, String path) throws Exception {
+        String basic = "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
+        URI uri = URI.create(MqServerContainer.server().httpUrl() + path);
+        return http.send(
+                HttpRequest.newBuilder(uri).header("Authorization", basic).build(), BodyHandlers.ofString());
     }
 
     private HttpResponse<String> get(String path) throws Exception {

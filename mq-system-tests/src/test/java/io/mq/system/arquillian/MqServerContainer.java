@@ -71,6 +71,7 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
         archive.as(ZipExporter.class).exportTo(ear.toFile(), true);
         try {
             current = ServerProcess.start(ServerOptions.in(directory)
+                    .with("mq.access.sign-in", "optional")
                     .with("io.mq.server.ear", ear.toAbsolutePath().toString()));
         } catch (IOException e) {
             throw new DeploymentException("the server did not start", e);

@@ -1,0 +1,18 @@
+package io.mq.system.arquillian;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.security.enterprise.credential.UsernamePasswordCredential;
+import jakarta.security.enterprise.identitystore.CredentialValidationResult;
+import jakarta.security.enterprise.identitystore.IdentityStore;
+import java.util.Set;
+
+/** An identity store as a company puts it into a library of the EAR. */
+@ApplicationScoped
+public class CompanyUsers implements IdentityStore {
+
+    public CredentialValidationResult validate(UsernamePasswordCredential credential) {
+        return credential.compareTo("carol", "right")
+                ? new CredentialValidationResult("carol", Set.of("viewer"))
+                : CredentialValidationResult.INVALID_RESULT;
+    }
+}
