@@ -12,6 +12,7 @@ import io.mq.bench.neighbours.NeighboursCommand;
 import io.mq.bench.peers.PeersCommand;
 import io.mq.bench.peers.chart.ChartCommand;
 import io.mq.bench.scale.ScaleCommand;
+import io.mq.bench.security.SecuredStartCommand;
 import io.mq.bench.security.SecurityCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
             NeighboursCommand.class,
             ScaleCommand.class,
             SecurityCommand.class,
+            SecuredStartCommand.class,
             GroupsCommand.class,
             PeersCommand.class,
             ChartCommand.class,

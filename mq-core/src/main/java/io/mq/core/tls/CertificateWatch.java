@@ -12,7 +12,8 @@ public final class CertificateWatch implements Closeable {
 
     private static final Logger LOG = System.getLogger(CertificateWatch.class.getName());
 
-    private static final long SECONDS = 10;
+    /** A look only reads and hashes a few small files. */
+    private static final long SECONDS = 2;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread created = new Thread(task, "mq-certificates");

@@ -1,0 +1,114 @@
+package io.mq.bench.security;
+
+import io.mq.bench.compare.Median;
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.server.Directories;
+import io.mq.system.process.Login;
+import io.mq.system.process.SecuredDirectory;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What a secured node costs apart from its messages. */
+@Command(
+        name = "secured-start",
+        description = "Start-up time and memory of a secured node beside an open one, its handshakes per second, and"
+                + " how soon it shows a new certificate.",
+        sortOptions = false)
+public final class SecuredStartCommand implements Callable<Integer> {
+
+    private static final int HANDSHAKE_SECONDS = 8;
+    private static final int RENEWALS = 3;
+    private static final Duration RENEWAL_MAX = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--rounds",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "3",
+            description = "Starts of each node, in turn; the median is shown. Default: 3.")
+    private int rounds;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
+
+    @Override
+    public Integer call() throws IOException {
+        Path directory = Files.createTempDirectory("mq-bench");
+        try {
+            measure(directory);
+        } finally {
+            Directories.delete(directory);
+        }
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("workload", "secured-start");
+        samples.forEach((name, values) -> figures.put(name, Median.of(values)));
+        output.print(figures, System.out);
+        return 0;
+    }
+
+    private void measure(Path directory) throws IOException {
+        ServerOptions open = ServerOptions.in(directory.resolve("open")).asShipped();
+        ServerOptions secured = ServerOptions.in(directory.resolve("secured")).asShipped();
+        Login login = SecuredDirectory.secure(secured);
+        for (int round = 1; round <= rounds; round++) {
+            start("open", open).close();
+            try (ServerProcess server = start("secured", secured)) {
+                if (round == rounds) {
+                    Handshakes handshakes = new Handshakes(login, server.grpcAddress());
+                    add("handshakes_per_s_cold", handshakes.perSecond(HANDSHAKE_SECONDS));
+                    add("handshakes_per_s", handshakes.perSecond(HANDSHAKE_SECONDS));
+                    for (int i = 0; i < RENEWALS; i++) {
+                        add("new_certificate_ms", (double)
+                                renew(secured, handshakes).toMillis());
+                    }
+                }
+            }
+        }
+    }
+
+    private ServerProcess start(String name, ServerOptions options) throws IOException {
+        long begin = System.nanoTime();
+        ServerProcess server = ServerProcess.start(options);
+        add(name + "_start_ms", (System.nanoTime() - begin) / 1e6);
+        add(name + "_resident_mib", (double) server.residentMegabytes());
+        return server;
+    }
+
+    /** The time from the change of the file to the first connection that is shown the new certificate. */
+    private static Duration renew(ServerOptions options, Handshakes handshakes) throws IOException {
+        Certificate before = handshakes.next();
+        SecuredDirectory.secure(options, "--renew");
+        Instant changed = Files.getLastModifiedTime(options.dataDirectory().resolve("security/server.pem"))
+                .toInstant();
+        while (handshakes.next().equals(before)) {
+            if (Instant.now().isAfter(changed.plus(RENEWAL_MAX))) {
+                throw new IOException(
+                        "the node still shows its old certificate after %d s".formatted(RENEWAL_MAX.toSeconds()));
+            }
+        }
+        return Duration.between(changed, Instant.now());
+    }
+
+    private void add(String name, double value) {
+        samples.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
+    }
+}
