@@ -4,11 +4,25 @@ import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.mq.core.session.ClientConnection;
+import java.util.Optional;
 
-/** Gives each connection the {@link ClientConnection} by which it counts against its users' quotas. */
+/** Gives each connection what sign-in keeps of it: its {@link ClientConnection} and its {@link GuessWatch}. */
 final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
+
+    private static final Attributes.Key<Optional<GuessWatch>> WATCH = Attributes.Key.create("mq-guess-watch");
+
+    private final Outlets outlets;
+
+    ClientConnections(Outlets outlets) {
+        this.outlets = outlets;
+    }
+
+    /** Empty for a connection that was closed before it was ready. */
+    static Optional<GuessWatch> watchOf(ServerCall<?, ?> call) {
+        return call.getAttributes().get(WATCH);
+    }
 
     static ClientConnection of(ServerCall<?, ?> call) {
         return call.getAttributes().get(KEY);
@@ -16,7 +30,10 @@ final class ClientConnections extends ServerTransportFilter {
 
     @Override
     public Attributes transportReady(Attributes attributes) {
-        return attributes.toBuilder().set(KEY, new ClientConnection()).build();
+        return attributes.toBuilder()
+                .set(KEY, new ClientConnection())
+                .set(WATCH, outlets.socket(attributes).map(GuessWatch::new))
+                .build();
     }
 
     @Override

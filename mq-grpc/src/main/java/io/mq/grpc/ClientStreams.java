@@ -72,4 +72,8 @@ final class ClientStreams {
             super.onWindowUpdateRead(context, id, bytes);
         }
     }
+
+    Channel socket() {
+        return connection;
+    }
 }

@@ -111,7 +111,7 @@ public final class GrpcServer implements Closeable {
                     .addServices(localServices(admin, health, lasting))
                     .fallbackHandlerRegistry(new Routing(broker, queue, forwarding))
                     .addTransportFilter(forwarding)
-                    .addTransportFilter(new ClientConnections())
+                    .addTransportFilter(new ClientConnections(outlets))
                     .intercept(calls)
                     .intercept(outlets)
                     .intercept(new ClientAddress())

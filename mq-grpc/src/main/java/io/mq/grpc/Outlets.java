@@ -18,6 +18,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
 import java.net.SocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -78,10 +79,18 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
         return Contexts.interceptCall(context, call, headers, next);
     }
 
-    private Outlet outlet(ServerCall<?, ?> call) {
-        Attributes transport = call.getAttributes();
-        ClientStreams streams = connections.get(new Ends(
+    /** The socket of a connection; empty once it is closed. */
+    Optional<Channel> socket(Attributes transport) {
+        return Optional.ofNullable(streams(transport)).map(ClientStreams::socket);
+    }
+
+    private ClientStreams streams(Attributes transport) {
+        return connections.get(new Ends(
                 transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    }
+
+    private Outlet outlet(ServerCall<?, ?> call) {
+        ClientStreams streams = streams(call.getAttributes());
         // A connection that is closed ends its calls by itself.
         return streams == null
                 ? new Outlet(room, call, () -> {})

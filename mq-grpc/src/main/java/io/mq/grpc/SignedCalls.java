@@ -74,12 +74,14 @@ final class SignedCalls implements ServerInterceptor {
         CompletableFuture<Session> signedIn = sessions.signIn(credentials);
         Supplier<Listener<Q>> begin = () -> {
             if (signedIn.isCompletedExceptionally()) {
-                Throwable reason = signedIn.handle((none, failure) -> failure).join();
-                refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
-                return new Listener<>() {};
+                return refuse(
+                        call,
+                        credentials,
+                        signedIn.handle((none, failure) -> failure).join());
             }
             Session session = signedIn.join();
             needs.requireAtTheDoor(method, session);
+            ClientConnections.watchOf(call).ifPresent(GuessWatch::served);
             sessions.admit(ClientConnections.of(call), credentials, session);
             return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
         };
@@ -91,6 +93,13 @@ final class SignedCalls implements ServerInterceptor {
         var whenSignedIn = signedIn.whenCompleteAsync(
                 (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
         return pending;
+    }
+
+    private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
+        ClientConnections.watchOf(call)
+                .ifPresent(watch -> credentials.authorization().ifPresent(watch::refused));
+        refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
+        return new Listener<>() {};
     }
 
     /** What goes wrong here has no gRPC around it to tell the caller. */

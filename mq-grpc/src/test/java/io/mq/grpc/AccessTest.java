@@ -303,6 +303,21 @@ class AccessTest {
     }
 
     @Test
+    void connectionThatOnlyGuessesIsAnsweredNoMoreAndOthersAre() throws Exception {
+        for (int i = 0; i < GuessWatch.GUESSES_MAX; i++) {
+            assertThat(call(AdminServiceGrpc.getPingMethod(), "Bearer mq_" + i)).isEqualTo(Code.UNAUTHENTICATED);
+        }
+        PingRequest ping = PingRequest.getDefaultInstance();
+
+        assertThat(admin(server.newChannel(builder -> {}), "admin").ping(ping).hasTime())
+                .isTrue();
+        assertThatThrownBy(() -> admin(server.channel(), "admin")
+                        .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
+                        .ping(ping))
+                .hasMessageContaining("DEADLINE_EXCEEDED");
+    }
+
+    @Test
     void probesNeedNoUser() {
         assertThat(HealthGrpc.newBlockingStub(server.channel())
                         .check(HealthCheckRequest.getDefaultInstance())

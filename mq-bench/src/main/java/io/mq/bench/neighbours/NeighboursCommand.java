@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -116,6 +117,8 @@ public final class NeighboursCommand implements Callable<Integer> {
 
     /** Percentiles are those of all rounds together. */
     private void add(String neighbour, long acts, Latencies latencies) {
+        System.err.printf(
+                Locale.ROOT, "  p99 beside %s: %.3f ms%n", neighbour, Latencies.percentile(latencies.delivered(), 99));
         effects.merge(neighbour, new Effect(neighbour, acts, latencies.delivered()), (before, now) -> {
             before.delivered().add(now.delivered());
             return new Effect(neighbour, before.acts() + now.acts(), before.delivered());

@@ -20,6 +20,8 @@ abstract class PacedNeighbour implements BadNeighbour {
     /** @param self how it comes to the server once its topic is there */
     PacedNeighbour(Endpoint server, String topic, int perSecond, Endpoint self) {
         this.channel = self.connect();
+        // A channel connects at its first call unless it is asked to, and the handshake is not what is measured.
+        channel.getState(true);
         this.perSecond = perSecond;
         ManagedChannel allowed = server.connect();
         var unused = MessageQueueServiceGrpc.newBlockingStub(allowed)

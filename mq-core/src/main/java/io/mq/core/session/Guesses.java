@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
  */
 final class Guesses {
 
-    static final Duration DELAY_MIN = Duration.ofMillis(100);
+    /** Far longer than a check takes, so that one address gets only a small share of a processor. */
+    private static final Duration DELAY_MIN = Duration.ofSeconds(1);
 
     private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 

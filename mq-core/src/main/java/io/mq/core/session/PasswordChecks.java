@@ -6,6 +6,7 @@ import io.mq.core.access.User;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.nio.CharBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,6 +28,12 @@ final class PasswordChecks {
 
     /** Worked off in about two seconds. */
     private static final int WAITING_MAX = 32;
+
+    /** Half of the queue is worked off by then. */
+    private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    /** Programs on one machine may come with a user's old and new password at once; a third one is a guess. */
+    private static final int RIVALS_MAX = 2;
 
     private static final long IDLE_SECONDS = 10;
 
@@ -62,9 +69,23 @@ final class PasswordChecks {
     CompletableFuture<Identity> check(String user, char[] password, String address) {
         guesses.requireTurn(address);
         Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
+        requireFewRivals(attempt);
         CompletableFuture<Identity> check =
                 underWay.computeIfAbsent(attempt, first -> inTurn(() -> checkNow(user, password, address)));
         return check.whenComplete((identity, failure) -> underWay.remove(attempt, check));
+    }
+
+    /** Without this, one guesser would fill the queue before the first guess has failed. */
+    private void requireFewRivals(Attempt attempt) {
+        long rivals = underWay.keySet().stream()
+                .filter(other -> other.user.equals(attempt.user) && other.address.equals(attempt.address))
+                .count();
+        if (rivals >= RIVALS_MAX && !underWay.containsKey(attempt)) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "other passwords of this user from this address are being checked; try again")
+                    .retryAfter(BUSY_RETRY);
+        }
     }
 
     /** Makes the hash that is kept of a password. */
@@ -84,7 +105,7 @@ final class PasswordChecks {
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     BrokerException.of(Reason.BROKER_BUSY, "too many passwords wait to be checked; try again")
-                            .retryAfter(Guesses.DELAY_MIN));
+                            .retryAfter(BUSY_RETRY));
         }
     }
 

@@ -396,4 +396,14 @@ class SessionsTest {
                 .extracting(call -> call.join().grant().caller().name())
                 .containsOnly("alice");
     }
+
+    @Test
+    void floodOfGuessesLeavesRoomForOthersToSignIn() {
+        for (int i = 0; i < 200; i++) {
+            var unused =
+                    sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
+        }
+
+        assertThat(signIn(basic("alice", "secret")).grant().caller().name()).isEqualTo("alice");
+    }
 }
