@@ -17,6 +17,8 @@ import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -150,9 +152,24 @@ class SecureIT {
                         .isEqualTo(200);
             }
             assertThat(secret).exists();
+            for (ServerProcess server : servers) {
+                assertAdministers(server, administrator);
+            }
         } finally {
             servers.forEach(ServerProcess::kill);
         }
+    }
+
+    /** A node that does not lead changes and lists users, too. */
+    private static void assertAdministers(ServerProcess server, Login login) throws Exception {
+        String name = "user" + server.pid();
+        HttpRequest create = login.request(URI.create(server.httpUrl() + "/api/v1/access/users"))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString("{\"name\":\"" + name + "\"}"))
+                .build();
+        assertThat(login.http().send(create, BodyHandlers.discarding()).statusCode())
+                .isEqualTo(201);
+        assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
     }
 
     private List<ServerOptions> cluster() throws IOException {

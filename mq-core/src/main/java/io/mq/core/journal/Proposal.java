@@ -1,10 +1,12 @@
 package io.mq.core.journal;
 
+import io.mq.core.command.CommandType;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -50,6 +52,12 @@ public final class Proposal {
     /** Bytes of {@link #entry()}. */
     public int size() {
         return entry.limit();
+    }
+
+    /** Whether all of its commands are of these types. */
+    public boolean hasOnly(Set<CommandType> types) {
+        return round.entries().stream()
+                .allMatch(each -> types.contains(each.command().type()));
     }
 
     int commands() {

@@ -14,6 +14,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.storage.DataDirectory;
 import io.mq.ejb.cluster.ClusterIdentity.Standing;
+import io.mq.ejb.ratis.AdministrationRoute;
 import io.mq.ejb.ratis.DamagedLogException;
 import io.mq.ejb.ratis.ProposalRoute;
 import io.mq.ejb.ratis.RatisConfig;
@@ -121,8 +122,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         replicas.add(replica);
         ReplicaLinks links =
                 new ReplicaLinks(replica, () -> peers, () -> seats.get(shard).fetcher(), snapshots, this::tickSoon);
-        // With one shard, whoever does not lead passes calls on, and proposes nothing.
-        Optional<ProposalRoute> route = config.shards() > 1 ? Optional.of(links) : Optional.empty();
+        Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }
 

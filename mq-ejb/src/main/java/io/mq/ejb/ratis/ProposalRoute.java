@@ -1,5 +1,6 @@
 package io.mq.ejb.ratis;
 
+import io.mq.core.journal.Proposal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,4 +18,9 @@ public interface ProposalRoute {
      * @return {@link ProposalOutcome#encoded}; fails where nobody knows what has become of it
      */
     CompletableFuture<byte[]> propose(String leader, byte[] proposal);
+
+    /** Whether a proposal may go this way; one that may not is refused unless this node leads. */
+    default boolean carries(Proposal proposal) {
+        return true;
+    }
 }

@@ -92,7 +92,8 @@ final class RatisLog implements RaftLog {
             proposed.end(ProposalOutcome.NOT_READY, null);
             return;
         }
-        Optional<String> other = route.flatMap(this::leader)
+        Optional<String> other = route.filter(to -> to.carries(proposal))
+                .flatMap(this::leader)
                 .filter(leader -> !leader.equals(node.self().getId().toString()));
         if (other.isPresent()) {
             proposeTo(other.get(), proposed, calls.getAndIncrement());
