@@ -31,6 +31,8 @@ import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.Leader;
 import io.mq.proto.ListAccessRulesRequest;
 import io.mq.proto.ListAccessRulesResponse;
+import io.mq.proto.ListAuditEventsRequest;
+import io.mq.proto.ListAuditEventsResponse;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListQuotasResponse;
 import io.mq.proto.ListTokensRequest;
@@ -43,6 +45,8 @@ import io.mq.proto.Quota;
 import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SetQuotaRequest;
+import io.mq.proto.ShredTopicRequest;
+import io.mq.proto.ShredTopicResponse;
 import io.mq.proto.TransferLeaderRequest;
 import io.mq.proto.User;
 import io.mq.proto.WatchLeaderRequest;
@@ -125,6 +129,13 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
         answers.send(caller, () -> calls.ofCurrentCall().finishUpgrade().thenApply(ClusterMessages::toProto));
+    }
+
+    @Override
+    public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
+        answers.send(
+                caller,
+                () -> calls.ofCurrentCall().shredTopic(request.getName()).thenApply(TopicMessages::toProto));
     }
 
     @Override
@@ -293,6 +304,13 @@ final class AdminService extends AdminServiceImplBase {
                         request.getUser().isEmpty() ? Optional.empty() : Optional.of(request.getUser()),
                         request.getOperation(),
                         request.getResource())));
+    }
+
+    @Override
+    public void listAuditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> caller) {
+        answers.send(
+                caller,
+                () -> calls.ofCurrentCall().access().audit(request.getLimit()).thenApply(AccessMessages::toProto));
     }
 
     private PingResponse echo(PingRequest request) {

@@ -45,6 +45,7 @@ final class SignedCalls implements ServerInterceptor {
     private final Sessions sessions;
     private final CallNeeds needs;
     private final EventLoops loops;
+    private final HeldRefusals refusals = new HeldRefusals();
 
     SignedCalls(Sessions sessions, CallNeeds needs, EventLoops loops) {
         this.sessions = sessions;
@@ -69,10 +70,19 @@ final class SignedCalls implements ServerInterceptor {
         if (!sessions.isOn() || needs.areNone(method)) {
             return next.startCall(call, headers);
         }
-        CompletableFuture<Session> signedIn = sessions.signIn(credentials(call.getAttributes(), headers));
+        Credentials credentials = credentials(call.getAttributes(), headers);
+        CompletableFuture<Session> signedIn = sessions.signIn(credentials);
         Supplier<Listener<Q>> begin = () -> {
+            if (signedIn.isCompletedExceptionally()) {
+                return refuse(
+                        call,
+                        credentials,
+                        signedIn.handle((none, failure) -> failure).join());
+            }
             Session session = signedIn.join();
             needs.requireAtTheDoor(method, session);
+            ClientConnections.watchOf(call).ifPresent(GuessWatch::served);
+            sessions.admit(ClientConnections.of(call), credentials, session);
             return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
         };
         if (signedIn.isDone()) {
@@ -83,6 +93,13 @@ final class SignedCalls implements ServerInterceptor {
         var whenSignedIn = signedIn.whenCompleteAsync(
                 (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
         return pending;
+    }
+
+    private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
+        ClientConnections.watchOf(call)
+                .ifPresent(watch -> credentials.authorization().ifPresent(watch::refused));
+        refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
+        return new Listener<>() {};
     }
 
     /** What goes wrong here has no gRPC around it to tell the caller. */

@@ -2,13 +2,16 @@ package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -20,6 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
@@ -52,6 +56,7 @@ import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.ListAccessRulesRequest;
+import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListTokensRequest;
@@ -70,6 +75,7 @@ import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SetQuotaRequest;
+import io.mq.proto.ShredTopicRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TransferLeaderRequest;
@@ -82,7 +88,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -158,6 +163,7 @@ class AccessTest {
                         TransferLeaderRequest.getDefaultInstance(),
                         FinishUpgradeRequest.getDefaultInstance(),
                         DescribeCallerRequest.getDefaultInstance(),
+                        ShredTopicRequest.newBuilder().setName(ORDERS).build(),
                         ListUsersRequest.getDefaultInstance(),
                         CreateUserRequest.newBuilder().setName("new").build(),
                         AlterUserRequest.newBuilder().setName("admin").build(),
@@ -176,6 +182,7 @@ class AccessTest {
                                 .build(),
                         DeleteQuotaRequest.newBuilder().setRole("r").build(),
                         ListTokensRequest.getDefaultInstance(),
+                        ListAuditEventsRequest.getDefaultInstance(),
                         CreateTokenRequest.newBuilder()
                                 .setLabel("job")
                                 .setOwner("admin")
@@ -198,6 +205,10 @@ class AccessTest {
         put(new User("admin", hash("right"), Set.of("admin"), ""));
         put(new User("stranger", hash("right"), Set.of(), ""));
         server.broker().topics().create(ORDERS, 1, TopicConfig.DEFAULTS).join();
+        AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
+                .toEntry();
+        server.broker().accessEntries().put(revoked, Expected.NOTHING).join();
+        server.broker().accessEntries().delete(revoked.key()).join();
         put(AccessToken.of("mq_ended", "admin", "old", Instant.EPOCH, Optional.of(Instant.EPOCH), List.of())
                 .toEntry());
     }
@@ -233,7 +244,7 @@ class AccessTest {
 
     private void assertAnswers(MethodDescriptor<?, ?> method) throws Exception {
         assertThat(call(method, null)).as("without credentials").isEqualTo(Code.UNAUTHENTICATED);
-        for (String wrong : List.of("Bearer mq_unknown", "Bearer mq_ended", "Digest x")) {
+        for (String wrong : List.of("Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x")) {
             assertThat(call(method, wrong)).as(wrong).isEqualTo(Code.UNAUTHENTICATED);
         }
         assertThat(call(method, basic("stranger", "right")))
@@ -292,6 +303,21 @@ class AccessTest {
     }
 
     @Test
+    void connectionThatOnlyGuessesIsAnsweredNoMoreAndOthersAre() throws Exception {
+        for (int i = 0; i < GuessWatch.GUESSES_MAX; i++) {
+            assertThat(call(AdminServiceGrpc.getPingMethod(), "Bearer mq_" + i)).isEqualTo(Code.UNAUTHENTICATED);
+        }
+        PingRequest ping = PingRequest.getDefaultInstance();
+
+        assertThat(admin(server.newChannel(builder -> {}), "admin").ping(ping).hasTime())
+                .isTrue();
+        assertThatThrownBy(() -> admin(server.channel(), "admin")
+                        .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
+                        .ping(ping))
+                .hasMessageContaining("DEADLINE_EXCEEDED");
+    }
+
+    @Test
     void probesNeedNoUser() {
         assertThat(HealthGrpc.newBlockingStub(server.channel())
                         .check(HealthCheckRequest.getDefaultInstance())
@@ -311,8 +337,40 @@ class AccessTest {
     }
 
     @Test
+    void openStreamsEndWithTheirPasswordOrToken() {
+        put(new User("reader", hash("right"), Set.of("consumer"), ""));
+        AccessEntry token = AccessToken.of("mq_job", "admin", "job", Instant.EPOCH, Optional.empty(), List.of())
+                .toEntry();
+        put(token);
+        Tail byPassword = subscribe("reader");
+        Tail byToken = subscribe(sending("Bearer mq_job"));
+        Tail other = subscribe("admin");
+
+        put(new User("reader", hash("changed"), Set.of("consumer"), ""));
+        server.broker().accessEntries().delete(token.key()).join();
+
+        assertThat(byPassword.awaitEnd().getStatus().getCode()).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(byToken.awaitEnd().getStatus().getCode()).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(other.end()).isEmpty();
+    }
+
+    @Test
+    void oversizedTokenEndsOnlyItsOwnCall() throws Exception {
+        MethodDescriptor<?, ?> ping = AdminServiceGrpc.getPingMethod();
+        Tail other = subscribe("admin");
+
+        assertThat(call(ping, "Bearer mq_" + "x".repeat(7_000))).isEqualTo(Code.UNAUTHENTICATED);
+        // HTTP/2 itself refuses headers beyond the size that the server has announced.
+        assertThat(call(ping, "Bearer mq_" + "x".repeat(1 << 20))).isEqualTo(Code.INTERNAL);
+
+        assertThat(call(ping, basic("admin", "right"))).isEqualTo(Code.OK);
+        assertThat(other.end()).isEmpty();
+    }
+
+    @Test
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
-        put(new io.mq.core.access.Quota(Subject.user("stranger"), OptionalLong.of(100_000), OptionalLong.of(100_000))
+        put(new io.mq.core.access.Quota(
+                        Subject.user("stranger"), Map.of(Bound.PUBLISH_BYTES, 100_000L, Bound.CONSUME_BYTES, 100_000L))
                 .toEntry());
         put(new AccessRule(true, Subject.user("stranger"), Permission.parse("all topic:orders")).toEntry());
         MessageQueueServiceBlockingStub queue = server.queue().withInterceptors(signedIn("stranger"));
@@ -335,15 +393,53 @@ class AccessTest {
         assertThat(System.nanoTime() - start).isGreaterThan(200_000_000L);
     }
 
+    @Test
+    void connectionBeyondTheQuotaIsServedOnceAnotherHasClosed() {
+        Quota quota = Quota.newBuilder()
+                .setUser("stranger")
+                .setConnections(1)
+                .setTopics(0)
+                .setPublishMessages(2)
+                .setConsumeMessages(3)
+                .build();
+        assertThat(admin(server.channel(), "admin")
+                        .setQuota(SetQuotaRequest.newBuilder().setQuota(quota).build()))
+                .isEqualTo(quota);
+        PingRequest ping = PingRequest.getDefaultInstance();
+        ManagedChannel first = server.newChannel(builder -> {});
+        admin(first, "stranger").ping(ping);
+
+        assertThatThrownBy(() -> admin(server.channel(), "stranger").ping(ping))
+                .hasMessageContainingAll("RESOURCE_EXHAUSTED", "quota of 1 connections");
+        admin(first, "stranger").ping(ping);
+        admin(server.channel(), "admin").ping(ping);
+
+        first.shutdownNow();
+        await().ignoreExceptions()
+                .until(() -> admin(server.channel(), "stranger").ping(ping).hasTime());
+    }
+
+    private static AdminServiceGrpc.AdminServiceBlockingStub admin(Channel channel, String user) {
+        return AdminServiceGrpc.newBlockingStub(channel).withInterceptors(signedIn(user));
+    }
+
     private static ClientInterceptor signedIn(String user) {
+        return sending(basic(user, "right"));
+    }
+
+    private static ClientInterceptor sending(String authorization) {
         Metadata headers = new Metadata();
-        headers.put(SignedCalls.AUTHORIZATION, basic(user, "right"));
+        headers.put(SignedCalls.AUTHORIZATION, authorization);
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     private Tail subscribe(String user) {
+        return subscribe(signedIn(user));
+    }
+
+    private Tail subscribe(ClientInterceptor credentials) {
         return Tail.reading(
-                server.calls().withInterceptors(signedIn(user)),
+                server.calls().withInterceptors(credentials),
                 SubscribeRequest.newBuilder().setTopic(ORDERS).build());
     }
 }

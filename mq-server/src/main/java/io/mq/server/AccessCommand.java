@@ -2,14 +2,13 @@ package io.mq.server;
 
 import java.io.Console;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,18 +122,21 @@ final class AccessCommand {
             @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles)
             throws InterruptedException {
         return rest.call(
-                "PATCH", "/access/users/" + encoded(name), Json.of(Map.of("roles", roles == null ? List.of() : roles)));
+                "PATCH",
+                "/access/users/" + rest.encoded(name),
+                Json.of(Map.of("roles", roles == null ? List.of() : roles)));
     }
 
     @Command(name = "set-password", description = "Give a user another password; open calls with the old one end.")
     int setPassword(@Parameters(paramLabel = "NAME") String name, @Mixin NewPassword password)
             throws InterruptedException {
-        return rest.call("PATCH", "/access/users/" + encoded(name), Json.of(Map.of("password", password.read(spec))));
+        return rest.call(
+                "PATCH", "/access/users/" + rest.encoded(name), Json.of(Map.of("password", password.read(spec))));
     }
 
     @Command(name = "delete-user", description = "Delete a user with their tokens and the rules about them.")
     int deleteUser(@Parameters(paramLabel = "NAME") String name) throws InterruptedException {
-        return rest.call("DELETE", "/access/users/" + encoded(name), "");
+        return rest.call("DELETE", "/access/users/" + rest.encoded(name), "");
     }
 
     @Command(name = "rules", description = "List the rules that were made; the roles from the start have their own.")
@@ -185,7 +187,7 @@ final class AccessCommand {
 
     @Command(name = "delete-rule", description = "Delete a rule.")
     int deleteRule(@Parameters(paramLabel = "ID") String id) throws InterruptedException {
-        return rest.call("DELETE", "/access/rules/" + encoded(id), "");
+        return rest.call("DELETE", "/access/rules/" + rest.encoded(id), "");
     }
 
     @Command(name = "why", description = "Tell which rule lets somebody do something, or keeps them from it.")
@@ -201,33 +203,48 @@ final class AccessCommand {
         return rest.call(
                 "GET",
                 query.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                        .map(each -> each.getKey() + "=" + rest.encoded(each.getValue()))
                         .collect(Collectors.joining("&", "/access/why?", "")),
                 "");
     }
 
-    @Command(name = "quotas", description = "List how much users and roles may send and read.")
+    @Command(name = "quotas", description = "List how much users and roles may use.")
     int quotas() throws InterruptedException {
         return rest.call("GET", "/access/quotas", "");
     }
 
     @Command(
             name = "set-quota",
-            description = "Bound what a user, or each user with a role, sends and reads at a node.")
+            description = "Bound what a user, or each user with a role, may use. What is left out has no bound.")
     int setQuota(
             @Parameters(paramLabel = "WHO") String subject,
-            @Option(names = "--publish", paramLabel = "BYTES", description = "Each second. Default: no bound.")
+            @Option(names = "--publish-bytes", paramLabel = "N", description = "Bytes sent to a node each second.")
                     Long publishBytes,
-            @Option(names = "--consume", paramLabel = "BYTES", description = "Each second. Default: no bound.")
-                    Long consumeBytes)
+            @Option(names = "--consume-bytes", paramLabel = "N", description = "Bytes read from a node each second.")
+                    Long consumeBytes,
+            @Option(
+                            names = "--publish-messages",
+                            paramLabel = "N",
+                            description = "Messages sent to a node each second.")
+                    Long publishMessages,
+            @Option(
+                            names = "--consume-messages",
+                            paramLabel = "N",
+                            description = "Messages read from a node each second.")
+                    Long consumeMessages,
+            @Option(names = "--connections", paramLabel = "N", description = "Open gRPC connections to a node.")
+                    Long connections,
+            @Option(names = "--topics", paramLabel = "N", description = "Topics that the user has created.")
+                    Long topics)
             throws InterruptedException {
         Map<String, Object> quota = who(subject);
-        if (publishBytes != null) {
-            quota.put("publishBytes", publishBytes);
-        }
-        if (consumeBytes != null) {
-            quota.put("consumeBytes", consumeBytes);
-        }
+        quota.put("publishBytes", publishBytes);
+        quota.put("consumeBytes", consumeBytes);
+        quota.put("publishMessages", publishMessages);
+        quota.put("consumeMessages", consumeMessages);
+        quota.put("connections", connections);
+        quota.put("topics", topics);
+        quota.values().removeIf(Objects::isNull);
         return rest.call("PUT", "/access/quotas", Json.of(quota));
     }
 
@@ -237,7 +254,7 @@ final class AccessCommand {
         return rest.call(
                 "DELETE",
                 "/access/quotas?%s=%s"
-                        .formatted(who.getKey(), encoded(who.getValue().toString())),
+                        .formatted(who.getKey(), rest.encoded(who.getValue().toString())),
                 "");
     }
 
@@ -274,13 +291,18 @@ final class AccessCommand {
 
     @Command(name = "delete-token", description = "Take a token back; open calls with it end.")
     int deleteToken(@Parameters(paramLabel = "ID") String id) throws InterruptedException {
-        return rest.call("DELETE", "/access/tokens/" + encoded(id), "");
+        return rest.call("DELETE", "/access/tokens/" + rest.encoded(id), "");
     }
 
-    private String encoded(String text) {
-        if (text.isBlank()) {
-            throw new ParameterException(spec.commandLine(), "A name is empty");
-        }
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    @Command(name = "audit", description = "List the last changes, refusals and failed sign-ins at the node of --url.")
+    int audit(
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "How many, up to 1000. Default: 100.")
+                    int limit)
+            throws InterruptedException {
+        return rest.call("GET", "/access/audit?limit=" + limit, "");
     }
 }

@@ -195,7 +195,7 @@ class OpenApiIT {
         call(200, "GET", a + "/rules");
         call(200, "GET", a + "/why?user=u&operation=publish&resource=topic:t");
         call(404, "DELETE", a + "/rules/none");
-        call(200, "PUT", a + "/quotas", JSON, "{\"role\":\"viewer\",\"consumeBytes\":1048576}");
+        call(200, "PUT", a + "/quotas", JSON, "{\"role\":\"viewer\",\"consumeBytes\":1048576,\"topics\":3}");
         call(200, "GET", a + "/quotas");
         call(204, "DELETE", a + "/quotas?role=viewer");
         call(
@@ -205,10 +205,12 @@ class OpenApiIT {
                 JSON,
                 "{\"label\":\"job\",\"owner\":\"u\",\"expiresIn\":\"90d\",\"limits\":[\"publish topic:t\"]}");
         call(200, "GET", a + "/tokens");
+        call(200, "GET", a + "/audit?limit=5");
         call(404, "DELETE", a + "/tokens/none");
         call(204, "DELETE", a + "/users/u");
         call(200, "GET", "/metrics");
         call(200, "GET", "/metrics/topic/t");
+        call(409, "POST", t + "/shred");
         call(204, "DELETE", t);
 
         assertThat(called).isEqualTo(operations());

@@ -17,6 +17,8 @@ import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -68,14 +70,35 @@ class SecureIT {
                         .isEqualTo(200);
                 assertThat(get(server, nobody, "/api/v1/topics").statusCode()).isEqualTo(401);
                 assertThat(get(server, guesser, "/api/v1/topics").statusCode()).isEqualTo(401);
+                for (String page : List.of("/metrics", "/openapi", "//metrics", "/health/../metrics")) {
+                    assertThat(get(server, nobody, page).statusCode()).as(page).isEqualTo(401);
+                }
+                assertThat(get(server, nobody, "/health").body()).contains("UP").doesNotContain("data");
                 assertThat(listTopics(server, administrator)).isEqualTo(Status.Code.OK);
                 assertThat(listTopics(server, nobody)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, guesser)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
+                assertNamesForgeNoLines(server, administrator);
             }
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
         }
+    }
+
+    /** A name with a line break in it makes no header of an answer, no line of the log and no row of the audit. */
+    private static void assertNamesForgeNoLines(ServerProcess server, Login login) throws Exception {
+        URI user = URI.create(server.httpUrl() + "/api/v1/access/users/x%0D%0AForged:%20yes%1B");
+        HttpResponse<String> refusal =
+                login.http().send(login.request(user).DELETE().build(), BodyHandlers.ofString());
+        assertThat(refusal.statusCode()).isEqualTo(400);
+        assertThat(refusal.headers().firstValue("Forged")).isEmpty();
+
+        URI audit = URI.create(server.httpUrl() + "/api/v1/access/audit");
+        String table = login.http()
+                .send(login.request(audit).header("Accept", "text/plain").build(), BodyHandlers.ofString())
+                .body();
+        assertThat(table).contains("user or password is wrong", "user x??Forged: yes?");
+        assertThat(table + server.errors()).doesNotContain("\nForged");
     }
 
     @Test
@@ -104,6 +127,11 @@ class SecureIT {
         Login administrator = SecuredDirectory.secure(options.get(0), "--new-authority", authority.toString());
         SecuredDirectory.secure(options.get(1), "--authority", authority.toString());
         SecuredDirectory.secure(options.get(2), "--authority", authority.toString());
+        // The administrator comes as in the Kubernetes manifests: all nodes are given one file, which stays.
+        Path secret = Files.move(
+                options.get(0).dataDirectory().resolve("security/first-administrator.properties"),
+                directory.resolve("secret"));
+        options.replaceAll(each -> each.with("mq.access.first-administrator-file", secret.toString()));
         List<ServerProcess> servers = new ArrayList<>();
         try {
             for (ServerOptions each : options) {
@@ -123,9 +151,25 @@ class SecureIT {
                 assertThat(get(server, administrator, "/api/v1/topics/orders").statusCode())
                         .isEqualTo(200);
             }
+            assertThat(secret).exists();
+            for (ServerProcess server : servers) {
+                assertAdministers(server, administrator);
+            }
         } finally {
             servers.forEach(ServerProcess::kill);
         }
+    }
+
+    /** A node that does not lead changes and lists users, too. */
+    private static void assertAdministers(ServerProcess server, Login login) throws Exception {
+        String name = "user" + server.pid();
+        HttpRequest create = login.request(URI.create(server.httpUrl() + "/api/v1/access/users"))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString("{\"name\":\"" + name + "\"}"))
+                .build();
+        assertThat(login.http().send(create, BodyHandlers.discarding()).statusCode())
+                .isEqualTo(201);
+        assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
     }
 
     private List<ServerOptions> cluster() throws IOException {

@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import io.mq.web.AccessJson.AuditEvent;
+import io.mq.web.AccessJson.AuditEventList;
 import io.mq.web.AccessJson.CreatedToken;
 import io.mq.web.AccessJson.Explanation;
 import io.mq.web.AccessJson.Me;
@@ -23,16 +25,18 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Users, tokens and rules as tables and sentences, for whoever asks for plain text. */
+/** Users, tokens, rules and keys as tables and sentences, for whoever asks for plain text. */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class AccessText implements MessageBodyWriter<Record> {
 
     @Override
     public boolean isWriteable(Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
-        return type.getEnclosingClass() == AccessJson.class;
+        return type.getEnclosingClass() == AccessJson.class || type == ShreddedTopic.class;
     }
 
     @Override
@@ -49,6 +53,9 @@ public class AccessText implements MessageBodyWriter<Record> {
     }
 
     static String text(Record content) {
+        if (content instanceof ShreddedTopic shredded) {
+            return shredded.text();
+        }
         if (content instanceof Me me) {
             return me.name() == null ? "nobody has signed in\n" : "%s %s\n".formatted(me.name(), me.roles());
         }
@@ -68,10 +75,26 @@ public class AccessText implements MessageBodyWriter<Record> {
             return table(List.of("id", "owner", "label", "expires", "good for"), list.tokens(), AccessText::row);
         }
         if (content instanceof QuotaList list) {
-            return table(List.of("for", "publish bytes/s", "consume bytes/s"), list.quotas(), AccessText::row);
+            return table(
+                    List.of(
+                            "for",
+                            "bytes/s in",
+                            "bytes/s out",
+                            "messages/s in",
+                            "messages/s out",
+                            "connections",
+                            "topics"),
+                    list.quotas(),
+                    AccessText::row);
         }
         if (content instanceof QuotaJson quota) {
             return text(new QuotaList(List.of(quota)));
+        }
+        if (content instanceof AuditEventList list) {
+            return table(
+                    List.of("time", "user", "address", "action", "object", "outcome", "detail"),
+                    list.events(),
+                    AccessText::row);
         }
         if (content instanceof CreatedToken created) {
             return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
@@ -95,8 +118,16 @@ public class AccessText implements MessageBodyWriter<Record> {
     private static List<String> row(QuotaJson quota) {
         return List.of(
                 quota.user() == null ? "role:" + quota.role() : "user:" + quota.user(),
-                quota.publishBytes() == null ? "any" : quota.publishBytes().toString(),
-                quota.consumeBytes() == null ? "any" : quota.consumeBytes().toString());
+                bound(quota.publishBytes()),
+                bound(quota.consumeBytes()),
+                bound(quota.publishMessages()),
+                bound(quota.consumeMessages()),
+                bound(quota.connections()),
+                bound(quota.topics()));
+    }
+
+    private static String bound(Long max) {
+        return Objects.toString(max, "any");
     }
 
     private static List<String> row(TokenDetails token) {
@@ -106,5 +137,19 @@ public class AccessText implements MessageBodyWriter<Record> {
                 token.label(),
                 token.expiresAt() == null ? "never" : token.expiresAt(),
                 token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()));
+    }
+
+    /** Callers choose some of these texts, which must neither begin a row nor steer the reader's terminal. */
+    private static List<String> row(AuditEvent event) {
+        return Stream.of(
+                        event.time(),
+                        event.user(),
+                        event.address(),
+                        event.action(),
+                        event.object(),
+                        event.outcome(),
+                        event.detail())
+                .map(text -> text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?"))
+                .toList();
     }
 }

@@ -124,6 +124,27 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/shred:
+    post:
+      operationId: shredTopic
+      tags: [topics]
+      summary: Delete an encrypted topic, go on to a spare master key, and learn which keys to destroy
+      parameters:
+        - $ref: '#/components/parameters/topic'
+      responses:
+        '200':
+          description: It is gone
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ShreddedTopic' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '401': { $ref: '#/components/responses/SignIn' }
+        '403': { $ref: '#/components/responses/Denied' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/messages:
     post:
       operationId: publish
@@ -652,7 +673,7 @@ paths:
     get:
       operationId: listQuotas
       tags: [access]
-      summary: List how much users and roles may send and read
+      summary: List how much users and roles may use
       responses:
         '200':
           description: All quotas
@@ -666,7 +687,7 @@ paths:
     put:
       operationId: setQuota
       tags: [access]
-      summary: Set how much somebody may send and read, in place of what was set before
+      summary: Set how much somebody may use, in place of what was set before
       requestBody:
         required: true
         content:
@@ -774,6 +795,23 @@ paths:
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
         '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/audit:
+    get:
+      operationId: listAuditEvents
+      tags: [access]
+      summary: List the last changes, refusals and failed sign-ins in this node's audit
+      parameters:
+        - { name: limit, in: query, schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }, description: How many at most; 0 for 100 }
+      responses:
+        '200':
+          description: The events, the oldest first
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/AuditEventList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '401': { $ref: '#/components/responses/SignIn' }
+        '403': { $ref: '#/components/responses/Denied' }
         default: { $ref: '#/components/responses/Problem' }
   /metrics:
     get:
@@ -1002,6 +1040,20 @@ components:
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
         messages: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
+    RetiredKey:
+      type: object
+      required: [name, line]
+      properties:
+        name: { type: string }
+        line: { type: integer, format: int32, description: In the file of keys as the answering node read it at its start }
+    ShreddedTopic:
+      type: object
+      required: [topic, masterKey, destroy, complete]
+      properties:
+        topic: { type: string }
+        masterKey: { type: string, description: The name of the master key that is in use now }
+        destroy: { type: array, items: { $ref: '#/components/schemas/RetiredKey' }, description: They open older copies of the topic }
+        complete: { type: boolean, description: Whether no other topic needs the keys to destroy any more }
     PublishMessage:
       type: object
       additionalProperties: false
@@ -1259,13 +1311,17 @@ components:
         rules: { type: array, items: { $ref: '#/components/schemas/RuleDetails' } }
     Quota:
       type: object
-      description: "Of each node; a user's own, or else the most generous of their roles'"
+      description: "A user's own, or else the most generous of their roles'. What is missing has no bound"
       additionalProperties: false
       properties:
         user: { type: string, description: "This or role, and not both" }
         role: { type: string, description: Each user who has it }
-        publishBytes: { type: integer, format: int64, minimum: 1024, description: Each second; no bound where it is missing }
-        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Each second; no bound where it is missing }
+        publishBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
+        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
+        publishMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
+        consumeMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
+        connections: { type: integer, format: int64, minimum: 1, description: Open gRPC connections to each node }
+        topics: { type: integer, format: int64, minimum: 0, description: Topics that the user has created and that still exist }
     QuotaList:
       type: object
       required: [quotas]
@@ -1307,6 +1363,22 @@ components:
       properties:
         allowed: { type: boolean }
         rule: { type: string, description: That decides; missing where none is about it }
+    AuditEvent:
+      type: object
+      required: [time, user, address, action, object, outcome, detail]
+      properties:
+        time: { type: string, format: date-time }
+        user: { type: string, description: Empty for somebody who has not signed in }
+        address: { type: string }
+        action: { type: string }
+        object: { type: string }
+        outcome: { type: string, enum: [done, refused, failed] }
+        detail: { type: string }
+    AuditEventList:
+      type: object
+      required: [events]
+      properties:
+        events: { type: array, items: { $ref: '#/components/schemas/AuditEvent' } }
     TopicMetrics:
       type: object
       required: [topic, messages, bytes, publishedMessages, publishedBytes, publishedPerSecond, deliveredMessages, deliveredBytes, deliveredPerSecond, partitions]

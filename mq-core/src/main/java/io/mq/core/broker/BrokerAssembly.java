@@ -256,6 +256,7 @@ final class BrokerAssembly {
                         platform.clock()),
                 status,
                 new AccessEntries(shards.catalog()),
+                new Shredder(shards, topics, seals, keyring),
                 shards.catalog().leadership(),
                 seat.map(ClusterSeat::operations)
                         .orElseGet(() ->

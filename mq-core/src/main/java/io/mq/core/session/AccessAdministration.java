@@ -5,6 +5,7 @@ import io.mq.core.access.AccessEntry.Type;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /**
  * Says who may do what, on behalf of one caller: an administrator for all, everybody else for their own password and
@@ -39,8 +39,10 @@ import java.util.stream.LongStream;
  */
 public final class AccessAdministration {
 
-    /** Less would have a single message wait for minutes. */
-    private static final long QUOTA_BYTES_MIN = 1_024;
+    private static final int EVENTS_DEFAULT = 100;
+
+    /** So many fit the 4 MiB that gRPC clients take by default. */
+    private static final int EVENTS_MAX = 1_000;
 
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
@@ -236,20 +238,12 @@ public final class AccessAdministration {
         return policy().quotas();
     }
 
-    /** Sets how much somebody may send and read, in place of what was set before. */
+    /** Sets how much somebody may use, in place of what was set before. */
     public CompletableFuture<Quota> setQuota(Quota quota) {
         requireAdministrator();
         Subject subject = requireValid(quota.subject());
-        LongStream.concat(quota.publishBytes().stream(), quota.consumeBytes().stream())
-                .filter(bytes -> bytes < QUOTA_BYTES_MIN)
-                .findFirst()
-                .ifPresent(bytes -> {
-                    throw BrokerException.of(
-                            Reason.INVALID_FIELD,
-                            "a quota is at least %d bytes each second, found %d".formatted(QUOTA_BYTES_MIN, bytes),
-                            Map.of("field", "publishBytes"));
-                });
-        Quota valid = new Quota(subject, quota.publishBytes(), quota.consumeBytes());
+        quota.bounds().forEach(Bound::requireValid);
+        Quota valid = new Quota(subject, quota.bounds());
         return change(
                 "alter",
                 "quota of " + subject,
@@ -265,6 +259,25 @@ public final class AccessAdministration {
 
     private static Subject requireValid(Subject subject) {
         return new Subject(subject.kind(), Subject.requireValidName("subject", subject.name()));
+    }
+
+    // --- audit ---
+
+    /**
+     * The last events of this node's audit, the oldest first.
+     *
+     * @param limit how many at most; 0 for the default
+     */
+    public CompletableFuture<List<Audit.Event>> audit(int limit) {
+        requireAdministrator();
+        if (limit < 0 || limit > EVENTS_MAX) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "limit must be from 1 to %d, found %d; older events are in audit/ in the data directory"
+                            .formatted(EVENTS_MAX, limit),
+                    Map.of("field", "limit"));
+        }
+        return trail.audit().last(limit == 0 ? EVENTS_DEFAULT : limit);
     }
 
     // --- tokens ---

@@ -5,10 +5,13 @@ import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.nio.CharBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +29,23 @@ final class PasswordChecks {
     /** Worked off in about two seconds. */
     private static final int WAITING_MAX = 32;
 
+    /** Half of the queue is worked off by then. */
+    private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    /** Programs on one machine may come with a user's old and new password at once; a third one is a guess. */
+    private static final int RIVALS_MAX = 2;
+
     private static final long IDLE_SECONDS = 10;
 
     private final AccessPolicy policy;
     private final OtherUsers others;
     private final Guesses guesses;
     private final ThreadPoolExecutor checks;
+
+    /** A client that opens many calls at once has its password checked once, and does not fill the queue. */
+    private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
+
+    private record Attempt(String user, CharBuffer password, String address) {}
 
     PasswordChecks(AccessPolicy policy, OtherUsers others, LongSupplier nanoClock) {
         this.policy = policy;
@@ -50,13 +64,28 @@ final class PasswordChecks {
      * Fails with {@link Reason#UNAUTHENTICATED} where the password is not that of the user, whether there is one or not.
      *
      * @param address where it comes from
+     * @throws BrokerException {@link Reason#BROKER_BUSY} while that address has to wait
      */
     CompletableFuture<Identity> check(String user, char[] password, String address) {
-        Optional<BrokerException> refusal = guesses.refusal(address);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+        guesses.requireTurn(address);
+        Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
+        requireFewRivals(attempt);
+        CompletableFuture<Identity> check =
+                underWay.computeIfAbsent(attempt, first -> inTurn(() -> checkNow(user, password, address)));
+        return check.whenComplete((identity, failure) -> underWay.remove(attempt, check));
+    }
+
+    /** Without this, one guesser would fill the queue before the first guess has failed. */
+    private void requireFewRivals(Attempt attempt) {
+        long rivals = underWay.keySet().stream()
+                .filter(other -> other.user.equals(attempt.user) && other.address.equals(attempt.address))
+                .count();
+        if (rivals >= RIVALS_MAX && !underWay.containsKey(attempt)) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "other passwords of this user from this address are being checked; try again")
+                    .retryAfter(BUSY_RETRY);
         }
-        return inTurn(() -> checkNow(user, password, address));
     }
 
     /** Makes the hash that is kept of a password. */
@@ -76,15 +105,13 @@ final class PasswordChecks {
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     BrokerException.of(Reason.BROKER_BUSY, "too many passwords wait to be checked; try again")
-                            .retryAfter(Guesses.DELAY_MIN));
+                            .retryAfter(BUSY_RETRY));
         }
     }
 
     private Identity checkNow(String user, char[] password, String address) {
         // Others may have failed from there while this one was waiting.
-        guesses.refusal(address).ifPresent(refusal -> {
-            throw refusal;
-        });
+        guesses.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
             guesses.failed(address);
             return wrong();
@@ -96,7 +123,12 @@ final class PasswordChecks {
     private Optional<Identity> find(String user, char[] password) {
         Optional<User> known = policy.user(user);
         if (known.isEmpty()) {
-            return others.find(user, password);
+            Optional<Identity> other = others.find(user, password);
+            if (other.isEmpty()) {
+                // A quick refusal would tell a guesser which names exist.
+                Passwords.matchNobody(password);
+            }
+            return other;
         }
         Optional<String> hash = known.get().passwordHash();
         if (hash.isEmpty()) {
