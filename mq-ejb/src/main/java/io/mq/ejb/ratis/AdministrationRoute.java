@@ -25,6 +25,11 @@ public record AdministrationRoute(ProposalRoute route) implements ProposalRoute 
     }
 
     @Override
+    public boolean carriesMessages() {
+        return false;
+    }
+
+    @Override
     public Optional<String> leader() {
         return route.leader();
     }

@@ -23,4 +23,9 @@ public interface ProposalRoute {
     default boolean carries(Proposal proposal) {
         return true;
     }
+
+    /** Whether clients wait at followers for what is committed: telling those at once costs a heartbeat for each entry. */
+    default boolean carriesMessages() {
+        return true;
+    }
 }

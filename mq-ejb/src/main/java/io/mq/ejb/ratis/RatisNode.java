@@ -92,7 +92,15 @@ public final class RatisNode implements Closeable {
             LargeEntries large =
                     LargeEntries.open(disk, config.directory().resolve("large").resolve(shard));
             ReplicaStateMachine machine = new ReplicaStateMachine(
-                    new Surroundings(replica, events, sent, route.isPresent(), beforeForce, terms, large), position);
+                    new Surroundings(
+                            replica,
+                            events,
+                            sent,
+                            route.filter(ProposalRoute::carriesMessages).isPresent(),
+                            beforeForce,
+                            terms,
+                            large),
+                    position);
             RatisLog log = new RatisLog(this, shard, machine, sent, route);
             if (logs.putIfAbsent(shard, log) != null) {
                 throw new IllegalStateException("shard %s is open on this node already".formatted(shard));
