@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,8 +16,8 @@ final class Barriers {
 
     private final Journal journal;
 
-    /** Guarded by {@code this}. Null while none is under way. */
-    private CompletableFuture<Boolean> current;
+    /** Guarded by {@code this}. */
+    private boolean isUnderWay;
 
     /** Guarded by {@code this}. Begins when the current one ends; null where nobody waits for it. */
     private CompletableFuture<Void> next;
@@ -35,36 +36,35 @@ final class Barriers {
         return Attempts.of(this::passOnce, failure -> true);
     }
 
-    private synchronized CompletableFuture<Void> passOnce() {
-        if (current == null) {
-            return begin();
+    private CompletableFuture<Void> passOnce() {
+        synchronized (this) {
+            if (isUnderWay) {
+                next = next == null ? new CompletableFuture<>() : next;
+                return next;
+            }
+            isUnderWay = true;
         }
-        if (next == null) {
-            next = new CompletableFuture<>();
-        }
-        return next;
-    }
-
-    private CompletableFuture<Void> begin() {
-        CompletableFuture<Boolean> begun = journal.submit(new BarrierCommand());
-        current = begun;
-        CompletableFuture<Void> passed = begun.thenAccept(done -> {});
-        var unused = begun.whenComplete((done, failure) -> beginNext());
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        begin(passed);
         return passed;
     }
 
-    private synchronized void beginNext() {
-        current = null;
-        if (next != null) {
-            CompletableFuture<Void> waiting = next;
-            next = null;
-            var unused = begin().whenComplete((done, failure) -> {
-                if (failure == null) {
-                    waiting.complete(null);
-                } else {
-                    waiting.completeExceptionally(failure);
-                }
-            });
-        }
+    /** Called without the lock: whoever waits may take locks of their own, under which others ask for a barrier. */
+    private void begin(CompletableFuture<Void> passed) {
+        var unused = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {
+            takeNext().ifPresent(this::begin);
+            if (failure == null) {
+                passed.complete(null);
+            } else {
+                passed.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private synchronized Optional<CompletableFuture<Void>> takeNext() {
+        Optional<CompletableFuture<Void>> waiting = Optional.ofNullable(next);
+        next = null;
+        isUnderWay = waiting.isPresent();
+        return waiting;
     }
 }

@@ -113,7 +113,7 @@ final class GroupHomes implements ReaderHomes {
 
     private synchronized void open(Shard shard, Throwable failure) {
         if (failure != null) {
-            LOG.log(Level.INFO, "Groups may be sent again what they have committed: {0}", failure.getMessage());
+            LOG.log(Level.INFO, "Consumers are served although not all shards have answered: {0}", failure.toString());
         }
         isOpen.set(shard.number(), shard.leadership().isLeading());
     }
