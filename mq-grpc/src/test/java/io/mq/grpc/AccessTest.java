@@ -197,6 +197,7 @@ class AccessTest {
                 .forEach(request ->
                         requests.put(request.getClass().getSimpleName().replace("Request", ""), request));
         requests.put("PingStream", PingRequest.getDefaultInstance());
+        requests.put("Join", requests.get("Consume"));
         return requests;
     }
 
