@@ -126,8 +126,9 @@ public final class Consumer implements AutoCloseable {
         while (true) {
             handleEvents();
             takeUpTo(config.pollMessagesMax(), batches);
+            // Also where nothing is handed out: batches that came a second time have used credit, too.
+            session.renewCredit();
             if (!batches.isEmpty()) {
-                session.renewCredit();
                 return batches;
             }
             assignments.requireOpen();

@@ -104,11 +104,11 @@ final class ListenerPump {
             LOG.log(Level.WARNING, "What was received of {0} is damaged; it is asked for again", partition.partition);
             connection.loop().execute(() -> session.fillHoles("received damaged bytes"));
         }
+        session.renewCredit();
         if (batch == null) {
             finished(partition);
             return;
         }
-        session.renewCredit();
         handIn(partition, batch, backoff);
     }
 
