@@ -57,16 +57,7 @@ final class Upgrade {
     /** From then on, a node can no longer go back: it is told why, and does no harm. */
     private void end() throws IOException, InterruptedException, StuckException {
         Node node = cluster.nodes().get(0);
-        URI upgrade = URI.create(node.httpUrl() + "/api/v1/cluster/upgrade");
-        HttpResponse<String> answer = HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(upgrade)
-                                .POST(BodyPublishers.noBody())
-                                .build(),
-                        BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw cluster.stuck("the upgrade does not end: " + answer.body());
-        }
+        raiseLevel(node);
         node.runJar(before);
         FaultDice.stop(node);
         cluster.start(node);
@@ -74,6 +65,23 @@ final class Upgrade {
         node.kill();
         node.runJar(after);
         cluster.start(node);
+    }
+
+    /** The node that has just come back is handed its shards, and meanwhile tells its caller to try again. */
+    private void raiseLevel(Node node) throws IOException, InterruptedException, StuckException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/api/v1/cluster/upgrade"))
+                .POST(BodyPublishers.noBody())
+                .build();
+        HttpClient http = HttpClient.newHttpClient();
+        long end = System.nanoTime() + ClusterRun.READY_LIMIT.toNanos();
+        HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+        while (answer.statusCode() == 503 && System.nanoTime() < end) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            answer = http.send(request, BodyHandlers.ofString());
+        }
+        if (answer.statusCode() != 200) {
+            throw cluster.stuck("the upgrade does not end: " + answer.body());
+        }
     }
 
     private void awaitRefusal(Node node) throws InterruptedException, StuckException {
