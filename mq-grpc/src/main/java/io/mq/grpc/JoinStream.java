@@ -20,6 +20,7 @@ import io.mq.proto.Heartbeat;
 import io.mq.proto.LargeMessage;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +42,8 @@ import java.util.stream.IntStream;
  * <p>Safe for use by any thread.
  */
 final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
+
+    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
 
     private final Session session;
     private final StreamObserver<ConsumeResponse> call;
@@ -117,7 +121,10 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
             return;
         }
         // Where a partition ends is for its leader to say; while it has none, this node's replica has to do.
-        var unused = catchUp.get().whenCompleteAsync((done, failure) -> orFail(() -> join(requests)), loop);
+        var unused = catchUp.get()
+                .copy()
+                .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((done, failure) -> orFail(() -> join(requests)), loop);
     }
 
     private void join(List<SubscribeRequest> requests) {
