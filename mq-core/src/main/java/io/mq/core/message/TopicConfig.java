@@ -20,9 +20,9 @@ public record TopicConfig(
         Optional<Duration> retention,
         OptionalLong retentionBytes,
         OptionalInt messageBytesMax,
-        Optional<Boolean> validateCompressed) {
+        Optional<Boolean> validateCompressed, Lifetime lifetime) {
 
-    public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
+ public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
     public static final long UNLIMITED = Long.MAX_VALUE;
     public static final TopicConfig DEFAULTS =
             new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
@@ -35,7 +35,11 @@ public record TopicConfig(
         require("message_bytes_max", messageBytesMax.isEmpty() || messageBytesMax.getAsInt() > 0, "be positive");
     }
 
-    /** The same as a client writes it: zero stands for no limit. */
+    public TopicConfig(Optional<Duration> retention, OptionalLong retentionBytes, OptionalInt messageBytesMax, Optional<Boolean> validateCompressed) {
+this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UNSET);
+}
+
+/** The same as a client writes it: zero stands for no limit. */
     public static TopicConfig asked(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -68,8 +72,9 @@ public record TopicConfig(
                 change.retention.or(() -> retention),
                 change.retentionBytes.isPresent() ? change.retentionBytes : retentionBytes,
                 change.messageBytesMax.isPresent() ? change.messageBytesMax : messageBytesMax,
-                change.validateCompressed.or(() -> validateCompressed));
-    }
+                change.validateCompressed.or(() -> validateCompressed), lifetime.with(change.lifetime)); }
+
+public TopicConfig withLifetime(Lifetime other) { return new TopicConfig(retention, retentionBytes, messageBytesMax, validateCompressed, other); }
 
     private static void require(String field, boolean condition, String rule) {
         if (!condition) {

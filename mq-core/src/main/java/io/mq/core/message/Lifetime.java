@@ -1,0 +1,35 @@
+package io.mq.core.message;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a topic says, beside its retention, of how long messages count.
+ *
+ * @param ttl for how long a message is delivered, in whole milliseconds; zero for as long as it is kept
+ * @param keepUnsettled whether retention waits for what a queue group has not settled
+ */
+public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) {
+public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
+
+/** Of the stored form: milliseconds 8, then 1 for the flag; -1 for what is unset. */
+public static final int BYTES = 9;
+
+public Lifetime {
+ttl = ttl.map(span -> span.isZero() ? span : Expiry.requireTtl("config.ttl", span));
+}
+
+public boolean isSet() { return !equals(UNSET); }
+
+Lifetime with(Lifetime change) { return new Lifetime(change.ttl.or(() -> ttl), change.keepUnsettled.or(() -> keepUnsettled)); }
+
+public byte[] toBytes() {
+return ByteBuffer.allocate(BYTES).putLong(ttl.map(Duration::toMillis).orElse(-1L)).put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue()).array();
+}
+
+public static Lifetime fromBytes(byte[] bytes) {
+ByteBuffer source = ByteBuffer.wrap(bytes);
+return new Lifetime(Optional.of(source.getLong()).filter(millis -> millis >= 0).map(Duration::ofMillis), Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1));
+}
+}
