@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Exit status: 0 nothing was lost, reordered or different on the nodes, 1 something was, 2 bad option,",
-            "3 a cluster did not come back although nothing was broken any more."
+            "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different on the nodes,",
+            "1 something was, 2 bad option, 3 a cluster did not come back although nothing was broken any more."
         },
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
@@ -75,6 +75,14 @@ public final class ChaosCommand implements Callable<Integer> {
             defaultValue = "1",
             description = "With --nodes: logs over which they spread what they hold. Default: 1.")
     private int shards;
+
+    @Option(
+            names = "--consumers",
+            paramLabel = "KIND",
+            defaultValue = "log",
+            description =
+                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, come again after its ack, overtake one of its key or be dead twice. Default: log.")
+    private String consumers;
 
     @Option(
             names = "--groups",
@@ -185,9 +193,19 @@ public final class ChaosCommand implements Callable<Integer> {
         if (released != null && isSecured) {
             throw bad("--secure is for this version alone, --upgrade-from begins with another; give one of them");
         }
+        if (!hasQueueWorkers() && !consumers.equals("log")) {
+            throw bad("--consumers=%s: there is no such kind; give log or queue".formatted(consumers));
+        }
+        if (hasQueueWorkers() && (groups > 0 || released != null)) {
+            throw bad("--groups and --upgrade-from are for log groups; leave them out, or --consumers queue");
+        }
         if (nodes == 1 && faults != null) {
             throw bad("--faults are those of a cluster, a single server is killed; give --nodes 3 as well");
         }
+    }
+
+    private boolean hasQueueWorkers() {
+        return consumers.equals("queue");
     }
 
     private ParameterException bad(String text) {
@@ -198,7 +216,7 @@ public final class ChaosCommand implements Callable<Integer> {
         progress.printf("mq chaos: %d rounds, seed %d, in %s%n", rounds, chosenSeed, workingDirectory);
         ChaosReport report = ChaosReport.sum(run(workingDirectory, chosenSeed, progress), chosenSeed);
         System.out.println(isJsonWanted ? report.toJson() : report.toTable());
-        return report.lost() == 0 && report.reordered() == 0 ? 0 : 1;
+        return report.isGood() ? 0 : 1;
     }
 
     private int runCluster(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
@@ -212,6 +230,9 @@ public final class ChaosCommand implements Callable<Integer> {
                     .with(settings);
             if (isSecured) {
                 run.secured();
+            }
+            if (hasQueueWorkers()) {
+                run.withQueueWorkers();
             }
             if (groups > 0) {
                 run.withChangingGroups(groups);
@@ -268,6 +289,9 @@ public final class ChaosCommand implements Callable<Integer> {
                 Path own = servers == 1 ? workingDirectory : workingDirectory.resolve("server-" + i);
                 int share = rounds / servers + (i < rounds % servers ? 1 : 0);
                 ChaosRun run = new ChaosRun(own, share, chosenSeed + i, progress).with(settings);
+                if (hasQueueWorkers()) {
+                    run.withQueueWorkers();
+                }
                 lives.add((isSecured ? run.secured() : run)::run);
             }
             List<ChaosReport> reports = new ArrayList<>();

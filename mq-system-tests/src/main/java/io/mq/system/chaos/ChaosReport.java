@@ -16,6 +16,7 @@ public record ChaosReport(
         long unchecked,
         long duplicated,
         long reordered,
+        QueueReport queue,
         long[] recoveryMillis,
         long seed) {
 
@@ -28,17 +29,33 @@ public record ChaosReport(
                 runs.stream().mapToLong(ChaosReport::unchecked).sum(),
                 runs.stream().mapToLong(ChaosReport::duplicated).sum(),
                 runs.stream().mapToLong(ChaosReport::reordered).sum(),
+                runs.stream().map(ChaosReport::queue).reduce(QueueReport.NONE, QueueReport::plus),
                 runs.stream()
                         .flatMapToLong(run -> Arrays.stream(run.recoveryMillis))
                         .toArray(),
                 seed);
     }
 
+    /** Whether everything was there, once and in order. */
+    boolean isGood() {
+        return lost == 0 && reordered == 0 && queue.isGood();
+    }
+
     /** One line for machines. */
     String toJson() {
         return ("{\"rounds\": %d, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, \"reordered\": %d, "
-                        + "\"recovery_ms\": {\"p50\": %d, \"max\": %d}, \"seed\": %d}")
-                .formatted(rounds, acknowledged, lost, unchecked, duplicated, reordered, median(), max(), seed);
+                        + "%s\"recovery_ms\": {\"p50\": %d, \"max\": %d}, \"seed\": %d}")
+                .formatted(
+                        rounds,
+                        acknowledged,
+                        lost,
+                        unchecked,
+                        duplicated,
+                        reordered,
+                        queue.toJson(),
+                        median(),
+                        max(),
+                        seed);
     }
 
     /** A table for people. */
@@ -50,9 +67,10 @@ public record ChaosReport(
                 unchecked         %,15d   deleted by retention before they were looked for
                 duplicated        %,15d   sent again because their outcome was unknown
                 reordered         %,15d
-                recovery          %,15d   ms from launch to the first acknowledgement, median
+                %srecovery          %,15d   ms from launch to the first acknowledgement, median
                                   %,15d   ms at the most
-                seed              %15d""".formatted(rounds, acknowledged, lost, unchecked, duplicated, reordered, median(), max(), seed);
+                seed              %15d""".formatted(
+                rounds, acknowledged, lost, unchecked, duplicated, reordered, queue.toTable(), median(), max(), seed);
     }
 
     private long median() {

@@ -42,7 +42,7 @@ public final class ChaosRun {
     private final long seed;
     private final PrintStream progress;
     private final Random random;
-    private final Workload workload;
+    private Workload workload;
     private final Findings findings;
     private final List<Long> recoveryMillis = new ArrayList<>();
 
@@ -62,8 +62,14 @@ public final class ChaosRun {
         this.seed = seed;
         this.progress = progress;
         this.random = new Random(seed);
-        this.workload = Workload.ofOneServer(seed);
+        this.workload = LogWorkload.ofOneServer(seed);
         this.findings = new Findings(progress);
+    }
+
+    /** Has the workers of a queue group consume, in the place of log groups. */
+    public ChaosRun withQueueWorkers() {
+        workload = QueueWorkload.ofOneServer(seed);
+        return this;
     }
 
     /** Gives the server more settings. */
@@ -98,6 +104,7 @@ public final class ChaosRun {
                 findings.uncheckedCount(),
                 workload.duplicated(),
                 findings.reorderedCount(),
+                workload.queueReport(),
                 recoveryMillis.stream().mapToLong(Long::longValue).toArray(),
                 seed);
     }
@@ -118,9 +125,10 @@ public final class ChaosRun {
             long checked = System.nanoTime();
             workload.create(connection);
             workload.publishFirst(connection);
-            workload.resume(List.of(server.grpcAddress()), login);
+            workload.resume(List.of(server.grpcAddress()), login, findings);
             recoveryMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked + started - launched));
             List<Thread> clients = startClients(connection);
+            workload.awaitWork(findings);
             pause(random.nextInt(LIFE_MILLIS_MAX));
             server.kill();
             connection.close();
@@ -129,8 +137,13 @@ public final class ChaosRun {
             }
         }
         progress.printf(
-                "round %d: %,d acknowledged, %d lost, %d duplicated, %d reordered%n",
-                round, workload.acknowledged(), findings.lost(), workload.duplicated(), findings.reorderedCount());
+                "round %d: %,d acknowledged, %d lost, %d duplicated, %d reordered%s%n",
+                round,
+                workload.acknowledged(),
+                findings.lost(),
+                workload.duplicated(),
+                findings.reorderedCount(),
+                workload.queueReport().toProgress());
     }
 
     private void check(Connection connection, boolean isFull) {
@@ -158,7 +171,7 @@ public final class ChaosRun {
     private void end() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(options);
                 Connection connection = new Connection(server.grpcAddress(), login)) {
-            workload.end(findings);
+            workload.end(connection, findings, progress);
             check(connection, true);
             server.terminate();
             int status = server.awaitExit(STOP_TIMEOUT)

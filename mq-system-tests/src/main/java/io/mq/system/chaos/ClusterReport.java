@@ -17,6 +17,7 @@ public record ClusterReport(
         long duplicated,
         long reordered,
         long divergent,
+        QueueReport queue,
         Gaps gaps,
         String stuck,
         long residentMegabytesMax,
@@ -24,13 +25,13 @@ public record ClusterReport(
 
     /** Whether everything was there, once and in order, at each node. */
     public boolean isGood() {
-        return lost == 0 && reordered == 0 && divergent == 0;
+        return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood();
     }
 
     /** One line for machines. */
     public String toJson() {
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
-                        + "\"reordered\": %d, \"divergent\": %d, \"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
+                        + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
                         + "\"consumer_gap_ms\": %s, "
                         + "\"rss_mib_max\": %d, \"seed\": %d}")
                 .formatted(
@@ -42,6 +43,7 @@ public record ClusterReport(
                         duplicated,
                         reordered,
                         divergent,
+                        queue.toJson(),
                         !stuck.isEmpty(),
                         gaps.producersJson(),
                         gaps.byFaultJson(),
@@ -60,7 +62,7 @@ public record ClusterReport(
                 duplicated        %,15d   sent again because their outcome was unknown
                 reordered         %,15d
                 divergent         %,15d
-                memory at most    %,15d   MiB, of a node
+                %smemory at most    %,15d   MiB, of a node
                 seed              %15d
 
                 %s""".formatted(
@@ -71,6 +73,7 @@ public record ClusterReport(
                         duplicated,
                         reordered,
                         divergent,
+                        queue.toTable(),
                         residentMegabytesMax,
                         seed,
                         gaps.table());

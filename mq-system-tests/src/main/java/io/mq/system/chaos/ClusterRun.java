@@ -118,7 +118,7 @@ public final class ClusterRun {
         this.seed = seed;
         this.progress = progress;
         this.random = new Random(seed);
-        this.workload = Workload.ofACluster(seed);
+        this.workload = LogWorkload.ofACluster(seed);
         this.findings = new Findings(progress);
     }
 
@@ -129,14 +129,20 @@ public final class ClusterRun {
      */
     public ClusterRun upgradingFrom(Path jar) {
         released = Optional.of(jar);
-        workload = Workload.light(seed);
+        workload = LogWorkload.light(seed, changingGroups);
         return this;
     }
 
     /** Has so many more consumer groups read, whose members come and go, and as few messages sent as all keep up with. */
     public ClusterRun withChangingGroups(int count) {
         changingGroups = count;
-        workload = Workload.light(seed);
+        workload = LogWorkload.light(seed, changingGroups);
+        return this;
+    }
+
+    /** Has the workers of a queue group consume, in the place of log groups. */
+    public ClusterRun withQueueWorkers() {
+        workload = QueueWorkload.ofACluster(seed);
         return this;
     }
 
@@ -168,6 +174,7 @@ public final class ClusterRun {
                 workload.duplicated(),
                 findings.reorderedCount(),
                 findings.divergentCount(),
+                workload.queueReport(),
                 gaps,
                 stuck,
                 residentMegabytesMax,
@@ -200,6 +207,8 @@ public final class ClusterRun {
                 .with("mq.storage.segment-bytes", "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
+                // A new cluster whose first topic comes before its feature level would wait, as after an upgrade.
+                .with(released.isPresent() ? Map.of() : Map.of("mq.upgrade-delay", "0s"))
                 .with(settings);
     }
 
@@ -208,7 +217,6 @@ public final class ClusterRun {
         try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
             workload.create(connection);
         }
-        workload.addChangingGroups(changingGroups, addresses(cluster.nodes()), cluster.login(), findings);
         FaultDice dice = new FaultDice(cluster, kinds, random);
         for (int round = 1; round <= rounds; round++) {
             if (round == 1 && released.isPresent()) {
@@ -246,7 +254,7 @@ public final class ClusterRun {
         check(cluster, any(cluster), round % FULL_CHECK_ROUNDS == 0);
         residentMegabytesMax = Math.max(residentMegabytesMax, cluster.residentMegabytesMax());
         progress.printf(
-                "round %d: %s, %s: gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered, %d MiB%n",
+                "round %d: %s, %s: gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered%s, %d MiB%n",
                 round,
                 struck,
                 fault.describe(),
@@ -256,6 +264,7 @@ public final class ClusterRun {
                 findings.lost(),
                 workload.duplicated(),
                 findings.reorderedCount(),
+                workload.queueReport().toProgress(),
                 cluster.residentMegabytesMax());
     }
 
@@ -264,10 +273,7 @@ public final class ClusterRun {
         List<Node> soundNodes = new ArrayList<>(cluster.nodes());
         soundNodes.removeAll(fault.victims());
         List<String> sound = soundNodes.isEmpty() ? all : addresses(soundNodes);
-        workload.resume(all, cluster.login());
-        if (released.isPresent() || changingGroups > 0) {
-            workload.keepUp(all, cluster.login());
-        }
+        workload.resume(all, cluster.login(), findings);
         int next = 0;
         for (Client client : workload.clients()) {
             boolean isProbe = probes().contains(client);
@@ -281,12 +287,12 @@ public final class ClusterRun {
     /** The clocks of all clients that measure gaps; the consumer's is the last. */
     private List<GapClock> clocks() {
         return Stream.concat(
-                        probes().stream().map(SerialProducer::gaps),
+                        probes().stream().map(Probe::gaps),
                         Stream.of(workload.watcher().gaps()))
                 .toList();
     }
 
-    private List<SerialProducer> probes() {
+    private List<? extends Probe> probes() {
         return workload.serialProducers().subList(0, PROBES);
     }
 
@@ -401,9 +407,8 @@ public final class ClusterRun {
     }
 
     private void end(Cluster cluster) throws IOException, InterruptedException, StuckException {
-        workload.end(findings);
-        if (changingGroups > 0) {
-            progress.printf("partitions were assigned %,d times to members that come and go%n", workload.assignments());
+        try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
+            workload.end(connection, findings, progress);
         }
         workload.groups().forEach(group -> group.findSkipped(findings));
         for (Node node : cluster.nodes()) {
@@ -415,6 +420,11 @@ public final class ClusterRun {
                 progress.printf("%s ended with status %d when it was stopped; see its server.err%n", node.id(), status);
             }
         }
-        Divergence.find(cluster.nodes(), workload.acknowledgedEnds(), findings);
+        int logs = Divergence.find(
+                cluster.nodes().stream().map(Node::dataDirectory).toList(),
+                workload.acknowledgedEnds(),
+                workload.wholeTopics(),
+                findings);
+        progress.printf("%d logs were compared between the nodes%n", logs);
     }
 }

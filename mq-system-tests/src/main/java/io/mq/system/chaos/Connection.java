@@ -47,8 +47,13 @@ final class Connection implements Closeable {
     @Override
     public void close() {
         channel.shutdownNow();
+        pause(DEADLINE);
+    }
+
+    /** Waits for so long, or until the connection is closed. */
+    void pause(Duration time) {
         try {
-            channel.awaitTermination(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+            channel.awaitTermination(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,6 +2,7 @@ package io.mq.system.chaos;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,17 @@ final class FailedCalls {
         counts.merge(status.getCode(), 1, Integer::sum);
         if (lasting.isEmpty() && !PASSING.contains(status.getCode())) {
             lasting = Optional.of(status);
+        }
+    }
+
+    /** Does something again and again until a call fails, and notes how. */
+    void repeatUntilOne(Runnable calls) {
+        try {
+            while (true) {
+                calls.run();
+            }
+        } catch (StatusRuntimeException broken) {
+            add(broken.getStatus());
         }
     }
 

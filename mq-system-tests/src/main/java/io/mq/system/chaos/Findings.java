@@ -47,8 +47,8 @@ final class Findings {
         show("DIVERGENT", what);
     }
 
-    /** With the lock held. */
-    private void show(String kind, String what) {
+    /** Tells of a finding without counting it. */
+    synchronized void show(String kind, String what) {
         if (shown++ < DETAILS_MAX) {
             details.println(kind + ": " + what);
         }

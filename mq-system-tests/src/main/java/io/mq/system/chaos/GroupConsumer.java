@@ -10,7 +10,7 @@ import io.mq.proto.SubscribeRequest;
 import java.util.Iterator;
 
 /** A member of a consumer group that commits as it goes, and notes when it was sent something. */
-final class GroupConsumer implements Client {
+final class GroupConsumer implements Probe {
 
     /** Messages of a partition between two commits. */
     private static final int COMMIT_EVERY = 50;
@@ -61,7 +61,8 @@ final class GroupConsumer implements Client {
     }
 
     /** When it was sent something. */
-    GapClock gaps() {
+    @Override
+    public GapClock gaps() {
         return gaps;
     }
 

@@ -80,7 +80,7 @@ final class LogCheck {
         long gone = ledger.acknowledgedBetween(nextOffset, log.getStartOffset());
         String what = "partition %d starts at %d with %d bytes, what was acknowledged from %d on is gone"
                 .formatted(partition, log.getStartOffset(), log.getBytes(), nextOffset);
-        if (log.getBytes() < Workload.KEPT_BYTES) {
+        if (log.getBytes() < LogWorkload.KEPT_BYTES) {
             findings.lost(gone, what);
         } else {
             findings.unchecked(gone, what);

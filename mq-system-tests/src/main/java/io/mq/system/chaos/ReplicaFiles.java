@@ -26,7 +26,7 @@ final class ReplicaFiles {
 
     /** The offset after the last message of a partition; 0 where there is none. */
     long end(int partition) throws IOException {
-        List<Path> segments = segments(partition);
+        List<Path> segments = segments(Integer.toString(partition));
         // The newest may be empty as yet.
         for (int i = segments.size() - 1; i >= 0; i--) {
             TreeMap<Long, Integer> batches = new TreeMap<>();
@@ -38,28 +38,43 @@ final class ReplicaFiles {
         return 0;
     }
 
-    /** The checksum of each batch of a partition, over all of its bytes, by the offset of its first message. */
-    TreeMap<Long, Integer> checksums(int partition) throws IOException {
+    /** The checksum of each batch of a log, over all of its bytes, by the offset of its first message. */
+    TreeMap<Long, Integer> checksums(String log) throws IOException {
         TreeMap<Long, Integer> batches = new TreeMap<>();
-        for (Path segment : segments(partition)) {
+        for (Path segment : segments(log)) {
             var unused = scan(segment, batches);
         }
         return batches;
     }
 
-    /** The files of a partition, which one shard has, the oldest first. */
-    private List<Path> segments(int partition) throws IOException {
+    /** The names of the topic's logs: {@code <partition>}, and {@code <partition>.<lane>} for a side log. */
+    List<String> logs() throws IOException {
+        return directories().stream().map(log -> log.getFileName().toString()).toList();
+    }
+
+    /** The files of a log, which one shard has, the oldest first. */
+    private List<Path> segments(String log) throws IOException {
         List<Path> segments = new ArrayList<>();
-        for (Path shard : list(shards)) {
-            for (Path directory : list(shard.resolve("topics"))) {
-                if (directory.getFileName().toString().startsWith(topic + "-")) {
-                    list(directory.resolve(Integer.toString(partition))).stream()
-                            .filter(path -> path.getFileName().toString().endsWith(".log"))
-                            .forEach(segments::add);
-                }
+        for (Path directory : directories()) {
+            if (directory.endsWith(log)) {
+                list(directory).stream()
+                        .filter(path -> path.getFileName().toString().endsWith(".log"))
+                        .forEach(segments::add);
             }
         }
         return segments;
+    }
+
+    private List<Path> directories() throws IOException {
+        List<Path> logs = new ArrayList<>();
+        for (Path shard : list(shards)) {
+            for (Path directory : list(shard.resolve("topics"))) {
+                if (directory.getFileName().toString().startsWith(topic + "-")) {
+                    list(directory).stream().filter(Files::isDirectory).forEach(logs::add);
+                }
+            }
+        }
+        return logs;
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -1,6 +1,5 @@
 package io.mq.system.chaos;
 
-import io.grpc.StatusRuntimeException;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 
@@ -8,7 +7,7 @@ import io.mq.proto.PublishResponse;
  * Sends one message after the other to its own partition, and one whose outcome it does not know again. So its messages
  * stand in the log in their order, none missing, some of the uncertain ones twice.
  */
-final class SerialProducer implements Client {
+final class SerialProducer implements Probe {
 
     private final String topic;
     private final int partition;
@@ -31,15 +30,11 @@ final class SerialProducer implements Client {
 
     @Override
     public void use(Connection connection) {
-        try {
-            while (true) {
-                pace.await(next);
-                publishNext(connection);
-            }
-        } catch (StatusRuntimeException broken) {
-            failedCalls.add(broken.getStatus());
-            ledger.retried(next);
-        }
+        failedCalls.repeatUntilOne(() -> {
+            pace.await(next);
+            publishNext(connection);
+        });
+        ledger.retried(next);
     }
 
     /** Publishes one message and waits for the acknowledgement. */
@@ -58,7 +53,8 @@ final class SerialProducer implements Client {
     }
 
     /** When it was answered. */
-    GapClock gaps() {
+    @Override
+    public GapClock gaps() {
         return gaps;
     }
 }

@@ -1,348 +1,75 @@
 package io.mq.system.chaos;
 
-import io.mq.proto.CreateTopicRequest;
-import io.mq.proto.DescribeTopicRequest;
-import io.mq.proto.FetchOffsetsRequest;
-import io.mq.proto.GroupPartition;
-import io.mq.proto.PartitionDescription;
-import io.mq.proto.TopicConfig;
 import io.mq.system.process.Login;
+import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/** Producers, consumers, and what each partition has promised them. */
-final class Workload {
+/** Producers, consumers, and what they were promised. For the thread of the run; the clients have their own. */
+interface Workload {
 
     /** How often a server applies retention. */
-    static final Duration RETENTION_INTERVAL = Duration.ofMillis(300);
+    Duration RETENTION_INTERVAL = Duration.ofMillis(300);
 
-    static final String TOPIC = "chaos";
-
-    /**
-     * Four partitions have a producer that waits for each answer, four one that does not, one a producer with a number.
-     */
-    private static final List<Sending> OF_ONE_SERVER = List.of(
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.NUMBERED);
-
-    /** Fewer producers than for one server, since each node stores everything. */
-    private static final List<Sending> OF_A_CLUSTER = List.of(
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.NUMBERED);
-
-    /** With pauses, so that this producer's messages do not outnumber all others in the checks. */
-    private static final Pace NUMBERED_PACE = new Pace(64, Duration.ofMillis(10));
-
-    /**
-     * Slow enough to leave the processors idle at times: gaps are to be the cluster's, not the wait for a processor.
-     */
-    private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
-
-    /** Such that retention deletes nothing that a group has yet to read, or a check, in rounds that take minutes. */
-    private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
-
-    /** Each of these messages takes an agreement of its own, which costs as much as a burst of the others. */
-    private static final Pace LIGHT_SERIAL_PACE = new Pace(1, Duration.ofMillis(150));
+    String TOPIC = "chaos";
 
     /** An election takes a second, and several in a row take many. */
-    private static final Patience PATIENCE = new Patience(Duration.ofSeconds(60));
+    Patience PATIENCE = new Patience(Duration.ofSeconds(60));
 
-    private static final int CONSUMERS = 2;
-
-    /**
-     * What retention keeps of a partition: much more than comes in one life of a server, because messages must be
-     * checked before they are deleted; little enough for a long run to fit a disk, and for retention to be at work when
-     * the kill comes.
-     */
-    static final long KEPT_BYTES = 64 << 20;
-
-    /** Several times the interval of retention. */
-    private static final Duration RETENTION_SETTLES = RETENTION_INTERVAL.multipliedBy(10);
-
-    /** A thread for each partition while logs are checked. */
-    private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "log-check");
-        thread.setDaemon(true);
-        return thread;
-    });
-
-    private final List<Ledger> ledgers = new ArrayList<>();
-    private final List<Client> clients = new ArrayList<>();
-    private final List<LogCheck> checks = new ArrayList<>();
-    private final List<SerialProducer> serial = new ArrayList<>();
-    private final FailedCalls failedCalls = new FailedCalls();
-
-    /** Of several members, whose commits are checked. */
-    private final GroupLedger group;
-
-    /**
-     * Of the only consumer that measures gaps: it has no member at a lost node that could keep partitions from it.
-     */
-    private final GroupLedger watchingGroup;
-
-    /** Of a member that uses mq's own client. */
-    private final GroupLedger lastingGroup;
-
-    private final GroupConsumer watcher;
-    private final Map<GroupLedger, ChangingGroup> changing = new LinkedHashMap<>();
-    private final List<Sending> partitions;
-    private final Pace numberedPace;
-    private final long seed;
-
-    /** The producer that outlives the servers; null before the first one starts. */
-    private NumberedProducer numbered;
-
-    /** Null where there is none. */
-    private LastingConsumer lasting;
-
-    private Workload(long seed, List<Sending> partitions, Pace serialPace, Pace pipelinedPace, Pace numberedPace) {
-        this.seed = seed;
-        this.partitions = partitions;
-        this.numberedPace = numberedPace;
-        for (int partition = 0; partition < partitions.size(); partition++) {
-            Sending sending = partitions.get(partition);
-            Ledger ledger = new Ledger();
-            ledgers.add(ledger);
-            if (sending == Sending.SERIAL || sending == Sending.SERIAL_ELSEWHERE) {
-                serial.add(new SerialProducer(TOPIC, partition, seed, serialPace, ledger, failedCalls));
-            } else if (sending == Sending.PIPELINED) {
-                clients.add(new PipelinedProducer(TOPIC, partition, seed, pipelinedPace, ledger, failedCalls));
-            }
-            checks.add(new LogCheck(TOPIC, partition, seed, ledger, sending));
-        }
-        clients.addAll(serial);
-        this.group = new GroupLedger("chaos-group", partitions.size());
-        this.watchingGroup = new GroupLedger("chaos-watcher", partitions.size());
-        this.lastingGroup = new GroupLedger("chaos-lasting", partitions.size());
-        for (int i = 0; i < CONSUMERS; i++) {
-            clients.add(new GroupConsumer(TOPIC, "consumer-" + i, group, failedCalls));
-        }
-        this.watcher = new GroupConsumer(TOPIC, "watcher", watchingGroup, failedCalls);
-    }
-
-    /** As much as one server takes. */
-    static Workload ofOneServer(long seed) {
-        return new Workload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, NUMBERED_PACE);
-    }
-
-    /** As much as leaves a small cluster some time to vote. */
-    static Workload ofACluster(long seed) {
-        return new Workload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
-    }
-
-    /** As much as all consumer groups keep up with. */
-    static Workload light(long seed) {
-        return new Workload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
-    }
-
-    /** Those that send one message after the other; they are among {@link #clients}, too. */
-    List<SerialProducer> serialProducers() {
-        return serial;
-    }
-
-    /** The only member of its group; it is not among {@link #clients}. */
-    GroupConsumer watcher() {
-        return watcher;
-    }
-
-    List<Client> clients() {
-        return clients;
-    }
-
-    long acknowledged() {
-        return ledgers.stream().mapToLong(Ledger::acknowledged).sum();
-    }
-
-    /** Messages that were found twice and may be. */
-    long duplicated() {
-        return checks.stream().mapToLong(LogCheck::duplicated).sum();
-    }
-
-    /** Creates the topic, or finds it. */
-    void create(Connection connection) {
-        PATIENCE.call(() -> connection
-                .blocking()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(TOPIC)
-                        .setPartitions(partitions.size())
-                        .setConfig(TopicConfig.newBuilder().setRetentionBytes(KEPT_BYTES))
-                        .build()));
-    }
+    /** Creates what the clients need, or finds it. */
+    void create(Connection connection);
 
     /** Has one message acknowledged by a server that is there. */
-    void publishFirst(Connection connection) {
-        serial.get(0).publishNext(connection);
-    }
+    void publishFirst(Connection connection);
 
     /**
      * Starts what lives longer than a server, or has it go on.
      *
      * @param addresses where all lives of the servers listen
      */
-    void resume(List<String> addresses, Login login) {
-        if (numbered == null) {
-            int partition = partitions.indexOf(Sending.NUMBERED);
-            Ledger ledger = ledgers.get(partition);
-            numbered = NumberedProducer.start(addresses, login, TOPIC, partition, seed, numberedPace, ledger);
-        }
-        numbered.setPaused(false);
+    default void resume(List<String> addresses, Login login, Findings findings) {}
+
+    /** Waits until the clients that were just started have done something that a kill could undo. */
+    default void awaitWork(Findings findings) {}
+
+    List<Client> clients();
+
+    /** The producers that send one message after the other; they are among {@link #clients}, too. */
+    List<? extends Probe> serialProducers();
+
+    /** The consumer that measures gaps; it is not among {@link #clients}. */
+    Probe watcher();
+
+    /** What was sent to each log group that has to keep up with the producers. */
+    default List<GroupLedger> groups() {
+        return List.of();
     }
 
-    /** Has all groups keep up from now on, and one more that reads with mq's own client. */
-    void keepUp(List<String> addresses, Login login) {
-        if (lasting == null) {
-            lasting = LastingConsumer.start(addresses, login, TOPIC, lastingGroup);
-        }
-    }
+    FailedCalls failedCalls();
 
-    /** Has so many more groups read whose members come and go; the first has one that uses {@code Subscribe}, too. */
-    void addChangingGroups(int count, List<String> addresses, Login login, Findings findings) {
-        for (int i = 0; i < count; i++) {
-            GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
-            List<String> inTurn = new ArrayList<>(addresses);
-            Collections.rotate(inTurn, i);
-            changing.put(ledger, ChangingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
-            if (i == 0) {
-                clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
-            }
-        }
-    }
-
-    /** How often members that come and go were given a partition. */
-    long assignments() {
-        return changing.values().stream().mapToLong(ChangingGroup::assignments).sum();
-    }
-
-    /** What was sent to each group; none where they need not keep up with the producers. */
-    List<GroupLedger> groups() {
-        return lasting == null
-                ? List.of()
-                : Stream.concat(Stream.of(group, watchingGroup, lastingGroup), changing.keySet().stream())
-                        .toList();
-    }
-
-    FailedCalls failedCalls() {
-        return failedCalls;
-    }
+    long acknowledged();
 
     /** For each partition, the end of what has been acknowledged. */
-    List<Long> acknowledgedEnds() {
-        return ledgers.stream().map(Ledger::end).toList();
+    List<Long> acknowledgedEnds();
+
+    /** Messages that were found twice and may be. */
+    long duplicated();
+
+    default QueueReport queueReport() {
+        return QueueReport.NONE;
     }
 
-    /** Ends what lives longer than the server; before the last check, while the server is there. */
-    void end(Findings findings) {
-        changing.values().forEach(ChangingGroup::close);
-        if (lasting != null) {
-            lasting.close();
-            lasting.failure().ifPresent(failure -> findings.lost(1, "a consumer reads no more: " + failure));
-        }
-        if (numbered != null) {
-            numbered.close();
-            numbered.failure().ifPresent(failure -> findings.lost(1, "a numbered message was not stored: " + failure));
-        }
+    /** The topics of which nothing is ever deleted, so that each node has all of their logs in the end. */
+    default List<String> wholeTopics() {
+        return List.of();
     }
 
-    /** Checks what came since the last check. */
-    void check(Connection connection, Findings findings) {
-        if (numbered != null) {
-            numbered.setPaused(true);
-        }
-        List<Long> promised = acknowledgedEnds();
-        sideBySide(
-                describe(connection),
-                log -> checks.get(log.getPartition())
-                        .check(connection, promised.get(log.getPartition()), log, findings));
-        checkCommitted(connection, findings);
-    }
+    /** Checks what came since the last check, while {@link #clients} rest. */
+    void check(Connection connection, Findings findings);
 
     /** Checks what came since the last check, and then all that is kept once more. */
-    void checkAll(Connection connection, Findings findings) {
-        check(connection, findings);
-        awaitRetention(connection);
-        sideBySide(describe(connection), log -> checks.get(log.getPartition()).checkKept(connection, log, findings));
-    }
+    void checkAll(Connection connection, Findings findings);
 
-    private static List<PartitionDescription> describe(Connection connection) {
-        return PATIENCE.call(() -> connection
-                        .blocking()
-                        .describeTopic(
-                                DescribeTopicRequest.newBuilder().setName(TOPIC).build()))
-                .getTopic()
-                .getPartitionsList();
-    }
-
-    /**
-     * Waits until retention has nothing more to delete, so that nothing disappears while it is read. No messages arrive
-     * meanwhile.
-     */
-    private static void awaitRetention(Connection connection) {
-        List<PartitionDescription> before;
-        List<PartitionDescription> now = describe(connection);
-        do {
-            before = now;
-            LockSupport.parkNanos(RETENTION_SETTLES.toNanos());
-            now = describe(connection);
-        } while (!now.equals(before));
-    }
-
-    /** Runs a check for each partition at the same time, since each waits for its stream most of the time. */
-    private static void sideBySide(List<PartitionDescription> logs, Consumer<PartitionDescription> check) {
-        List<CompletableFuture<Void>> running = logs.stream()
-                .map(log -> CompletableFuture.runAsync(() -> check.accept(log), CHECKERS))
-                .toList();
-        running.forEach(CompletableFuture::join);
-    }
-
-    private void checkCommitted(Connection connection, Findings findings) {
-        boolean hasGroup = !PATIENCE.call(() -> connection
-                        .blocking()
-                        .listConsumerGroups(io.mq.proto.ListConsumerGroupsRequest.getDefaultInstance()))
-                .getConsumerGroupsList()
-                .isEmpty();
-        checkCommitted(hasGroup ? committed(connection) : List.of(), findings);
-    }
-
-    private List<GroupPartition> committed(Connection connection) {
-        return PATIENCE.call(() -> connection
-                        .blocking()
-                        .fetchOffsets(FetchOffsetsRequest.newBuilder()
-                                .setTopic(TOPIC)
-                                .setConsumerGroup(group.group())
-                                .build()))
-                .getPartitionsList();
-    }
-
-    private void checkCommitted(List<GroupPartition> committed, Findings findings) {
-        long[] offsets = new long[partitions.size()];
-        committed.forEach(partition -> offsets[partition.getPartition()] = partition.getCommittedOffset());
-        for (int i = 0; i < offsets.length; i++) {
-            if (!group.allowsCommitted(i, offsets[i])) {
-                findings.lost(1, "partition %d: %d is committed, which nobody was told".formatted(i, offsets[i]));
-            }
-        }
-    }
+    /** Brings all work to its end; before the last check, while the server is there. */
+    void end(Connection connection, Findings findings, PrintStream progress);
 }

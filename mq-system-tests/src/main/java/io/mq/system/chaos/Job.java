@@ -1,0 +1,178 @@
+package io.mq.system.chaos;
+
+import io.mq.proto.Settlement.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What is known of one message of a queue group, and what follows from that for certain.
+ *
+ * <p>Times are ticks of the {@link QueueLedger}, which guards all of this. A worker may see a delivery long after it was made, so
+ * the order in which deliveries were seen proves nothing. A delivery was made after it was asked for and before it was seen; a
+ * settlement took effect after it was sent and before it was answered, or at any later time or never where no answer came.
+ */
+final class Job {
+
+    static final int ATTEMPTS_MAX = 5;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final List<Delivery> deliveries = new ArrayList<>();
+
+    /** By their offsets among the dead letters. */
+    private final Map<Long, DeadLetter> letters = new TreeMap<>();
+
+    record DeadLetter(String cause, int attempts) {}
+
+    /** One lease. A worker settles it in one way, and may say so several times. */
+    static final class Delivery {
+
+        private final String token;
+        private final int attempt;
+        private final long askedAt;
+        private final long seenAt;
+
+        private Action action = Action.ACTION_UNSPECIFIED;
+        private long sentAt = NEVER;
+        private long answeredAt = NEVER;
+
+        /** How often its settlement was sent and not refused. */
+        private int unrefused;
+
+        private boolean mayBeTakenBack;
+
+        Delivery(String token, int attempt, long askedAt, long seenAt) {
+            this.token = token;
+            this.attempt = attempt;
+            this.askedAt = askedAt;
+            this.seenAt = seenAt;
+        }
+
+        void sent(Action asked, long now) {
+            action = asked;
+            sentAt = Math.min(sentAt, now);
+            unrefused++;
+        }
+
+        void answered(long now) {
+            answeredAt = Math.min(answeredAt, now);
+        }
+
+        void refused() {
+            unrefused--;
+        }
+
+        void allowTakingBack() {
+            mayBeTakenBack = true;
+        }
+
+        private boolean mayHave(Action asked) {
+            return action == asked && unrefused > 0;
+        }
+
+        private boolean mayHaveEnded() {
+            return mayHave(Action.ACK) || mayHave(Action.REJECT) || (mayHave(Action.NACK) && attempt >= ATTEMPTS_MAX);
+        }
+
+        private boolean hasEnded() {
+            return mayHaveEnded() && answeredAt != NEVER;
+        }
+
+        /** Only a lease that has ended without an attempt has another of the same attempt after it. */
+        private boolean mayPrecede(Delivery last) {
+            boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
+            return !hasEnded()
+                    && !token.equals(last.token)
+                    && askedAt < last.answeredAt
+                    && (attempt < last.attempt || (attempt == last.attempt && mayBeFree));
+        }
+
+        @Override
+        public String toString() {
+            String outcome =
+                    unrefused == 0 ? "refused" : answeredAt == NEVER ? "unanswered" : "answered at " + answeredAt;
+            return "attempt %d (%s) asked for at %d, seen at %d, %s"
+                    .formatted(
+                            attempt,
+                            token,
+                            askedAt,
+                            seenAt,
+                            sentAt == NEVER ? "not settled" : "%s at %d %s".formatted(action, sentAt, outcome));
+        }
+    }
+
+    void add(Delivery delivery) {
+        deliveries.add(delivery);
+    }
+
+    /** @return whether this letter is new */
+    boolean add(long offset, DeadLetter letter) {
+        return letters.put(offset, letter) == null;
+    }
+
+    /** Whether it was delivered after a settlement that was answered with done or dead. */
+    boolean isRedelivered() {
+        return deliveries.stream()
+                .filter(Delivery::hasEnded)
+                .anyMatch(last -> deliveries.stream().anyMatch(other -> other != last && !other.mayPrecede(last)));
+    }
+
+    boolean lacksDeadLetter() {
+        return letters.isEmpty() && deliveries.stream().anyMatch(each -> each.hasEnded() && each.action != Action.ACK);
+    }
+
+    boolean isWronglyDead() {
+        return letters.size() > 1 || !letters.values().stream().allMatch(this::hasCause);
+    }
+
+    private boolean hasCause(DeadLetter letter) {
+        if (deliveries.stream().anyMatch(each -> each.hasEnded() && each.action == Action.ACK)) {
+            return false;
+        }
+        return switch (letter.cause) {
+            case "rejected" -> lastAttempt().anyMatch(each -> each.mayHave(Action.REJECT));
+            case "attempts_exhausted" ->
+                lastAttempt().anyMatch(each -> each.mayHave(Action.NACK) && each.attempt == ATTEMPTS_MAX);
+            case "lease_expired" -> letter.attempts == ATTEMPTS_MAX;
+            default -> false;
+        };
+    }
+
+    /** Whether the group has a right to be through with it. */
+    boolean mayBeFinished() {
+        return !letters.isEmpty()
+                || deliveries.stream().anyMatch(Delivery::hasEnded)
+                || lastAttempt().anyMatch(each -> each.mayHave(Action.ACK));
+    }
+
+    /** Whether a worker had it while the one before it of its key cannot have been done or dead. */
+    boolean overtakes(Job earlier) {
+        return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();
+    }
+
+    private long earliestEnd() {
+        if (letters.values().stream().anyMatch(letter -> letter.cause.equals("lease_expired"))) {
+            return deliveries.stream().mapToLong(each -> each.askedAt).max().orElse(0);
+        }
+        return Stream.concat(
+                        deliveries.stream().filter(Delivery::hasEnded),
+                        lastAttempt().filter(Delivery::mayHaveEnded))
+                .mapToLong(each -> each.sentAt)
+                .min()
+                .orElse(NEVER);
+    }
+
+    /** An unanswered settlement of any earlier attempt has not ended the message, since it came again. */
+    private Stream<Delivery> lastAttempt() {
+        int last = deliveries.stream().mapToInt(each -> each.attempt).max().orElse(0);
+        return deliveries.stream().filter(each -> each.attempt == last);
+    }
+
+    @Override
+    public String toString() {
+        return "deliveries %s, dead letters %s".formatted(deliveries, letters);
+    }
+}

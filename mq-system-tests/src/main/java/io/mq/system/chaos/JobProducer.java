@@ -1,0 +1,100 @@
+package io.mq.system.chaos;
+
+import com.google.protobuf.ByteString;
+import io.mq.proto.PublishRequest;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/** Publishes work for a queue group, one message after the other and none twice: most with a key, some with a delay. */
+final class JobProducer implements Probe {
+
+    /** A header of the messages at which every attempt fails. */
+    static final String POISON = "poison";
+
+    /** The topic for messages that are not due before the run has ended. */
+    static final String LATER = "later";
+
+    /** Few enough for a key's next message to be waiting whenever one fails. */
+    private static final int KEYS = 60;
+
+    /** Longer than most lives of a server, so that many come due while there is none. */
+    private static final int DELAY_MILLIS_MAX = 3000;
+
+    private final int number;
+    private final long seed;
+    private final Pace pace;
+    private final QueueLedger ledger;
+    private final FailedCalls failedCalls;
+    private final Random random;
+    private final GapClock gaps = new GapClock();
+
+    private long next;
+    private long laterSent;
+    private long laterAcknowledged;
+
+    JobProducer(int number, long seed, Pace pace, QueueLedger ledger, FailedCalls failedCalls) {
+        this.number = number;
+        this.seed = seed;
+        this.pace = pace;
+        this.ledger = ledger;
+        this.failedCalls = failedCalls;
+        this.random = new Random(seed + number);
+    }
+
+    @Override
+    public void use(Connection connection) {
+        failedCalls.repeatUntilOne(() -> {
+            pace.await(next);
+            publishNext(connection);
+        });
+    }
+
+    /** Publishes one message and waits for the acknowledgement. */
+    void publishNext(Connection connection) {
+        TestMessage message = new TestMessage(seed, number, next++);
+        PublishRequest.Builder request = PublishRequest.newBuilder().setPayload(message.payload());
+        if (percent(90)) {
+            request.setKey(ByteString.copyFromUtf8("key-" + random.nextInt(KEYS)));
+        }
+        if (percent(1)) {
+            request.putHeaders(POISON, "");
+        }
+        if (percent(10)) {
+            request.setDelay(Calls.millis(random.nextInt(1, DELAY_MILLIS_MAX)));
+        }
+        if (percent(2)) {
+            request.setTopic(LATER).setDelay(Calls.millis(TimeUnit.DAYS.toMillis(100)));
+            laterSent++;
+            connection.blocking().publish(request.build());
+            laterAcknowledged++;
+        } else {
+            ledger.published(
+                    message,
+                    connection
+                            .blocking()
+                            .publish(request.setTopic(Workload.TOPIC).build()));
+        }
+        gaps.moved(System.nanoTime());
+    }
+
+    private boolean percent(int odds) {
+        return random.nextInt(100) < odds;
+    }
+
+    long sent() {
+        return next;
+    }
+
+    long laterSent() {
+        return laterSent;
+    }
+
+    long laterAcknowledged() {
+        return laterAcknowledged;
+    }
+
+    @Override
+    public GapClock gaps() {
+        return gaps;
+    }
+}

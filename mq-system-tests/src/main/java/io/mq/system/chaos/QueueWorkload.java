@@ -1,0 +1,246 @@
+package io.mq.system.chaos;
+
+import io.grpc.Status.Code;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.QueueFigures;
+import io.mq.system.chaos.QueueReport.Count;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** Jobs, and the unreliable workers of one queue group. Leases and delays are left open from one round to the next. */
+final class QueueWorkload implements Workload {
+
+    static final String GROUP = "chaos-workers";
+
+    private static final String DEAD_LETTERS = TOPIC + ".dlq";
+    private static final int PARTITIONS = 6;
+    private static final int PRODUCERS = 2;
+
+    /** Several times the longest lease: a group in which nothing is acked for so long will not go on. */
+    private static final Duration STANDSTILL = Duration.ofSeconds(60);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final QueueLedger ledger;
+    private final FailedCalls failedCalls = new FailedCalls();
+    private final List<JobProducer> producers = new ArrayList<>();
+    private final List<Client> clients = new ArrayList<>();
+    private final QueueWorker watcher;
+    private final TopicReader topic;
+    private final TopicReader deadLetters;
+
+    /** Of all workers together, since any of them may be given what there is. */
+    private final GapClock acks = new GapClock();
+
+    private boolean isCreated;
+    private boolean isDrained;
+
+    private QueueWorkload(long seed, Duration rest) {
+        ledger = new QueueLedger(seed);
+        topic = new TopicReader(TOPIC, ledger::stored);
+        deadLetters = new TopicReader(DEAD_LETTERS, ledger::deadLetter);
+        for (int i = 0; i < PRODUCERS; i++) {
+            producers.add(new JobProducer(i, seed, new Pace(1, rest), ledger, failedCalls));
+        }
+        clients.addAll(producers);
+        Random seeds = new Random(seed);
+        for (QueueWorker.Kind kind : QueueWorker.Kind.values()) {
+            clients.add(new QueueWorker(kind, new Random(seeds.nextLong()), ledger, failedCalls, acks));
+        }
+        watcher = new QueueWorker(QueueWorker.Kind.STEADY, seeds, ledger, failedCalls, acks);
+    }
+
+    /** Up to 200 messages a second. */
+    static QueueWorkload ofOneServer(long seed) {
+        return new QueueWorkload(seed, Duration.ofMillis(10));
+    }
+
+    /** Up to 25 messages a second: each takes three agreements, and nodes have to start meanwhile. */
+    static QueueWorkload ofACluster(long seed) {
+        return new QueueWorkload(seed, Duration.ofMillis(80));
+    }
+
+    /** Only once, so that a server which forgot the group's settings would show it. */
+    @Override
+    public void create(Connection connection) {
+        if (isCreated) {
+            return;
+        }
+        for (String name : List.of(TOPIC, JobProducer.LATER)) {
+            CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                    .setName(name)
+                    .setPartitions(PARTITIONS)
+                    .build();
+            PATIENCE.call(() -> connection.blocking().createTopic(request));
+        }
+        AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(GROUP)
+                .setSettings(GroupSettings.newBuilder()
+                        .setAckMode(AckMode.QUEUE)
+                        .setLease(Calls.millis(QueueWorker.LEASE_MILLIS))
+                        .setMaxAttempts(Job.ATTEMPTS_MAX)
+                        .setBackoff(Calls.millis(50))
+                        .setBrakePercent(100))
+                .build();
+        // A new cluster takes a moment to agree on its feature level.
+        PATIENCE.call(Code.FAILED_PRECONDITION, () -> connection.blocking().alterConsumerGroup(request));
+        isCreated = true;
+    }
+
+    @Override
+    public void publishFirst(Connection connection) {
+        producers.get(0).publishNext(connection);
+    }
+
+    @Override
+    public void awaitWork(Findings findings) {
+        long before = acks.moves();
+        long end = System.nanoTime() + STANDSTILL.toNanos();
+        while (acks.moves() == before) {
+            if (System.nanoTime() > end) {
+                findings.lost(1, "no ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                return;
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    @Override
+    public void check(Connection connection, Findings findings) {
+        check(connection, false, findings);
+    }
+
+    @Override
+    public void checkAll(Connection connection, Findings findings) {
+        check(connection, true, findings);
+    }
+
+    private void check(Connection connection, boolean isFull, Findings findings) {
+        deadLetters.read(connection, isFull, findings);
+        topic.read(connection, isFull, findings);
+        ledger.audit(isDrained, findings);
+        if (isDrained) {
+            checkFigures(connection, findings);
+        }
+    }
+
+    private void checkFigures(Connection connection, Findings findings) {
+        QueueFigures figures = figures(connection);
+        if (figures.getDead() != deadLetters.messages()
+                || figures.getAcknowledged() + figures.getDead() != topic.messages()) {
+            findings.lost(
+                    1,
+                    "there are %d messages and %d dead letters, but the group says: %s"
+                            .formatted(topic.messages(), deadLetters.messages(), figures));
+        }
+        long scheduled = TopicReader.describe(connection, JobProducer.LATER).getScheduled();
+        long least =
+                producers.stream().mapToLong(JobProducer::laterAcknowledged).sum();
+        long most = producers.stream().mapToLong(JobProducer::laterSent).sum();
+        String what = "%d messages are not due yet; %d were sent and %d acknowledged".formatted(scheduled, most, least);
+        findings.lost(least - scheduled, what);
+        if (scheduled > most) {
+            findings.reordered(what);
+        }
+    }
+
+    /** Works off what is left. What the group never delivers is found by the check that follows. */
+    @Override
+    public void end(Connection connection, Findings findings, PrintStream progress) {
+        create(connection);
+        long end = System.nanoTime() + STANDSTILL.toNanos();
+        try (Leases leases = watcher.open(connection)) {
+            boolean isBusy;
+            do {
+                long before = acks.moves();
+                PATIENCE.call(() -> watcher.workOnBatch(connection, leases));
+                isBusy = acks.moves() > before;
+                end = isBusy ? System.nanoTime() + STANDSTILL.toNanos() : end;
+            } while (isBusy
+                    ? ledger.report().get(Count.ACKED) <= sent()
+                    : System.nanoTime() < end && hasWork(connection));
+        }
+        isDrained = true;
+        progress.printf(
+                "failed calls: %s%s%n",
+                failedCalls,
+                failedCalls.lasting().map(status -> ", such as " + status).orElse(""));
+    }
+
+    /** More acks than this prove that messages come again, which they might do for ever. */
+    private long sent() {
+        return producers.stream().mapToLong(JobProducer::sent).sum();
+    }
+
+    private static boolean hasWork(Connection connection) {
+        if (TopicReader.describe(connection, TOPIC).getScheduled() > 0) {
+            return true;
+        }
+        QueueFigures figures = figures(connection);
+        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0;
+    }
+
+    private static QueueFigures figures(Connection connection) {
+        DescribeConsumerGroupRequest request = DescribeConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(GROUP)
+                .build();
+        return PATIENCE.call(() -> connection.blocking().describeConsumerGroup(request)).getQueuesList().stream()
+                .findFirst()
+                .orElse(QueueFigures.getDefaultInstance());
+    }
+
+    @Override
+    public List<Client> clients() {
+        return clients;
+    }
+
+    @Override
+    public List<JobProducer> serialProducers() {
+        return producers;
+    }
+
+    @Override
+    public Probe watcher() {
+        return watcher;
+    }
+
+    @Override
+    public FailedCalls failedCalls() {
+        return failedCalls;
+    }
+
+    @Override
+    public long acknowledged() {
+        return ledger.acknowledged();
+    }
+
+    @Override
+    public List<Long> acknowledgedEnds() {
+        return IntStream.range(0, PARTITIONS).mapToObj(ledger::end).toList();
+    }
+
+    /** No message is sent twice, so none may stand twice. */
+    @Override
+    public long duplicated() {
+        return 0;
+    }
+
+    @Override
+    public QueueReport queueReport() {
+        return ledger.report();
+    }
+
+    @Override
+    public List<String> wholeTopics() {
+        return List.of(DEAD_LETTERS, JobProducer.LATER);
+    }
+}

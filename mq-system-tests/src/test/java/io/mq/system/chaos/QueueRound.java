@@ -1,0 +1,51 @@
+package io.mq.system.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.system.chaos.QueueReport.Count;
+import io.mq.system.process.Login;
+import java.time.Duration;
+import java.util.List;
+
+/** One round of {@code mq chaos --consumers queue} around a kill that a test makes anyway. */
+public final class QueueRound implements AutoCloseable {
+
+    private static final long SEED = Long.getLong("mq.system.seed", 1);
+
+    private final Workload workload = QueueWorkload.ofACluster(SEED);
+    private final Findings findings = new Findings(System.out);
+    private final RoamingClients clients = new RoamingClients(Login.NONE);
+    private final List<String> addresses;
+
+    /** @param addresses where all lives of the servers listen */
+    public QueueRound(List<String> addresses) {
+        this.addresses = addresses;
+    }
+
+    /** Returns when the workers are at work. */
+    public void begin() {
+        try (Connection connection = new Connection(addresses.get(0), Login.NONE)) {
+            workload.create(connection);
+        }
+        workload.clients().forEach(client -> clients.start(client, addresses, Duration.ofSeconds(20)));
+        workload.awaitWork(findings);
+    }
+
+    /** Has the work finished, and looks for all that was promised. */
+    public void assertNothingIsFound() {
+        try (Connection connection = new Connection(addresses.get(0), Login.NONE)) {
+            workload.end(connection, findings, System.out);
+            workload.checkAll(connection, findings);
+        }
+        assertThat(findings.isEmpty() && workload.queueReport().isGood())
+                .as("the findings are printed above; seed %d", SEED)
+                .isTrue();
+        assertThat(workload.queueReport().get(Count.ACKED)).isPositive();
+    }
+
+    /** Stops producers and workers. */
+    @Override
+    public void close() {
+        clients.close();
+    }
+}
