@@ -103,7 +103,7 @@ abstract class ConsumersContract {
         return SubscribeRequest.newBuilder().setTopic(name);
     }
 
-    private Tail<SubscribeRequest, Message> subscribe(int node, String consumer) {
+    Tail<SubscribeRequest, Message> subscribe(int node, String consumer) {
         return Tail.subscribe(
                 servers.client(node), alone().setConsumerGroup(name).setConsumerId(consumer));
     }
@@ -129,7 +129,7 @@ abstract class ConsumersContract {
                 .build();
     }
 
-    private long commitOffset(int node, long offset) {
+    long commitOffset(int node, long offset) {
         return servers.client(node)
                 .calls()
                 .commitOffset(CommitOffsetRequest.newBuilder()

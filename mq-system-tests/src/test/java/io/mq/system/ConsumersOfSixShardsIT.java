@@ -17,13 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ConsumersOfSixShardsIT extends ConsumersContract {
+class ConsumersOfSixShardsIT extends QueuesContract {
 
     private static final int SHARDS = 6;
     private static final int LEADS_NOTHING = 2;

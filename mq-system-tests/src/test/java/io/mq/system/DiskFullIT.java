@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.Message;
+import io.mq.proto.Settlement.Action;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TopicConfig;
 import io.mq.system.process.ServerOptions;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +77,10 @@ class DiskFullIT {
         try (ServerProcess server = ServerProcess.start(options("40MiB"));
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
-            long stored = publishUntilRefused(client);
+            TestQueue workers = new TestQueue(() -> client, "t", "workers");
+            client.publish("t", PAYLOAD);
+            List<Message> held = workers.receive(1);
+            long stored = 1 + publishUntilRefused(client);
 
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.calls()
@@ -86,6 +91,12 @@ class DiskFullIT {
                                     .build())
                             .getCommittedOffset())
                     .isEqualTo(stored);
+            workers.settle(held, Action.ACK);
+            workers.work(Math.toIntExact(stored - 1), Action.ACK);
+            workers.assertThrough(stored, 0);
+            assertThat(publishUntilRefused(client))
+                    .as("the disk was full all the while")
+                    .isZero();
 
             client.calls()
                     .alterTopic(AlterTopicRequest.newBuilder()

@@ -2,6 +2,8 @@ package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
 import static io.mq.system.ClusterServers.awaitMember;
+import static io.mq.system.Tail.soon;
+import static io.mq.system.chaos.Calls.millis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -10,8 +12,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.EditMessageRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.Settlement.Action;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.ServerOptions;
@@ -79,6 +85,39 @@ class EncryptionIT {
         return read;
     }
 
+    /** Leaves the marker in a message that has come due, died and was edited, and in one that is not due. */
+    private static void leaveJobs(TestClient client) {
+        client.createTopic("jobs", 1);
+        TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
+        PublishRequest.Builder job = TestQueue.keyed(MARKER)
+                .setPayload(ByteString.copyFromUtf8(MARKER))
+                .putHeaders(MARKER, MARKER);
+        jobs.publish(job.setDelay(millis(TestQueue.HOUR_MILLIS)));
+        jobs.publish(job.setDelay(millis(200)));
+        jobs.work(1, Action.REJECT);
+        client.calls()
+                .editMessage(EditMessageRequest.newBuilder()
+                        .setTopic(jobs.topic())
+                        .setConsumerGroup(jobs.group())
+                        .setPayload(ByteString.copyFromUtf8(MARKER + " edited"))
+                        .putHeaders("edited", MARKER)
+                        .build());
+    }
+
+    private static void assertJobsAreKept(TestClient client) {
+        TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
+        assertThat(jobs.describeTopic().getScheduled()).isOne();
+        assertThat(jobs.deadLetters(0).get(0).getPayload().toStringUtf8()).isEqualTo(MARKER);
+        ListQueuedMessagesRequest dead = ListQueuedMessagesRequest.newBuilder()
+                .setTopic(jobs.topic())
+                .setConsumerGroup(jobs.group())
+                .setState(DeliveryState.DEAD)
+                .build();
+        assertThat(client.calls().listQueuedMessages(dead).getMessagesList())
+                .extracting(each -> each.getMessage().getPayload().toStringUtf8())
+                .containsExactly(MARKER + " edited");
+    }
+
     private static List<Path> filesWithMarker(Path root) throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
             return all.filter(Files::isRegularFile)
@@ -108,6 +147,9 @@ class EncryptionIT {
                     published.add(publish(client, published.size()));
                 }
                 assertThat(read(client, published.size())).isEqualTo(published);
+                if (life == 0) {
+                    leaveJobs(client);
+                }
                 server.kill();
             }
             assertThat(filesWithMarker(options.dataDirectory())).isEmpty();
@@ -121,6 +163,7 @@ class EncryptionIT {
         try (ServerProcess server = ServerProcess.start(options);
                 TestClient client = new TestClient(server.grpcAddress())) {
             assertThat(read(client, published.size())).isEqualTo(published);
+            assertJobsAreKept(client);
         }
     }
 
@@ -188,6 +231,7 @@ class EncryptionIT {
                 for (int i = 0; i < 20; i++) {
                     published.add(publish(client, i));
                 }
+                leaveJobs(client);
             }
             shredAnotherTopic(running.get(2));
             running.get(2).kill();
@@ -196,6 +240,9 @@ class EncryptionIT {
             awaitMember(anew);
             try (TestClient client = new TestClient(anew.grpcAddress())) {
                 assertThat(read(client, published.size())).isEqualTo(published);
+                // The node may be handed a shard meanwhile.
+                soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                        .untilAsserted(() -> assertJobsAreKept(client));
             }
         }
         for (int i = 0; i < ClusterServers.SIZE; i++) {

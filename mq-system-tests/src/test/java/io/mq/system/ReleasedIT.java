@@ -1,9 +1,20 @@
 package io.mq.system;
 
 import static io.mq.system.KeptPromises.assertKept;
+import static io.mq.system.Tail.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.proto.Message;
+import io.mq.proto.Settlement.Action;
+import io.mq.proto.TopicDescription;
+import io.mq.system.process.ServerProcess;
 import io.mq.system.released.Observer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +29,38 @@ class ReleasedIT {
 
     @BeforeEach
     void setUp() {
-        observer = new Observer(KeptPromises.RELEASED, work);
+        observer = new Observer(KeptPromises.RELEASED, work).then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
+    }
+
+    private static void assertQueuesWorkOnceTheUpgradeIsFinished(ServerProcess server) {
+        try (TestClient client = new TestClient(server.grpcAddress());
+                RestClient rest = new RestClient(server.httpUrl())) {
+            TestQueue queue = new TestQueue(() -> client, "orders", "workers");
+            assertThatThrownBy(queue::receive)
+                    .hasMessageStartingWith("FAILED_PRECONDITION")
+                    .hasMessageContaining("upgrade");
+            List<Message> formerLetters = queue.deadLetters(0);
+            soon().until(() -> rest.json("POST", "/api/v1/cluster/upgrade", "").statusCode(), status -> status == 200);
+
+            TopicDescription topic = queue.describeTopic();
+            List<Message> rejected = new ArrayList<>();
+            soon().untilAsserted(() -> {
+                Map<Boolean, List<Message>> byFirst = queue.receive().stream()
+                        .collect(Collectors.partitioningBy(message -> message.getOffset() == 0));
+                queue.settle(byFirst.get(true), Action.REJECT);
+                queue.settle(byFirst.get(false), Action.ACK);
+                rejected.addAll(byFirst.get(true));
+                queue.assertThrough(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
+            });
+
+            // The released version has left dead letters with one partition, for a topic with three.
+            assertThat(queue.deadLetters(0)).hasSize(formerLetters.size() + 1).containsAll(formerLetters);
+            assertThat(rejected)
+                    .allSatisfy(message -> assertThat(queue.deadLetters(message.getPartition()))
+                            .last()
+                            .returns(message.getKey(), Message::getKey)
+                            .returns(message.getPayload(), Message::getPayload));
+        }
     }
 
     @Test

@@ -8,24 +8,32 @@ import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The nodes that the tests of a class share, with a client for each. */
 final class Servers implements AutoCloseable {
 
     private final List<ServerProcess> processes;
     private final List<TestClient> clients;
+    private final List<ServerOptions> options;
+    private final int shards;
 
-    private Servers(List<ServerProcess> processes) {
-        this.processes = processes;
+    private Servers(List<ServerProcess> processes, List<ServerOptions> options, int shards) {
+        this.processes = new ArrayList<>(processes);
+        this.options = options;
+        this.shards = shards;
         this.clients = processes.stream()
                 .map(server -> new TestClient(server.grpcAddress()))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     static Servers single(Path directory) throws IOException {
-        return new Servers(List.of(ServerProcess.start(ServerOptions.in(directory))));
+        ServerOptions options = ServerOptions.in(directory).onOnePort();
+        return new Servers(List.of(ServerProcess.start(options)), List.of(options), 1);
     }
 
     /** Three nodes, of which the last leads nothing and the others as much as each other. */
@@ -36,19 +44,24 @@ final class Servers implements AutoCloseable {
             for (ServerProcess server : launched) {
                 ClusterServers.awaitMember(server);
             }
-            Servers servers = new Servers(launched);
+            Servers servers =
+                    new Servers(launched, List.of(cluster.options(0), cluster.options(1), cluster.options(2)), shards);
             servers.order("upgrade");
             servers.order("nodes/n2/drain");
-            await().atMost(ClusterServers.SOON)
-                    .during(Duration.ofSeconds(2))
-                    .until(
-                            () -> List.of(servers.led(0), servers.led(1)),
-                            led -> led.get(0) + led.get(1) == shards && Math.abs(led.get(0) - led.get(1)) <= 1);
+            servers.awaitBalance();
             return servers;
         } catch (IOException | RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
         }
+    }
+
+    private void awaitBalance() {
+        await().atMost(ClusterServers.SOON)
+                .during(Duration.ofSeconds(2))
+                .until(
+                        () -> List.of(led(0), led(1)),
+                        led -> led.get(0) + led.get(1) == shards && Math.abs(led.get(0) - led.get(1)) <= 1);
     }
 
     private void order(String path) {
@@ -78,8 +91,31 @@ final class Servers implements AutoCloseable {
     }
 
     MqClient javaClient(int node) {
-        return MqClient.forAddresses(List.of(processes.get(node % count()).grpcAddress()))
-                .build();
+        return MqClient.forAddresses(List.of(grpcAddress(node))).build();
+    }
+
+    String grpcAddress(int node) {
+        return processes.get(node % count()).grpcAddress();
+    }
+
+    /** A topic and a group of one name, with each call at the next node. */
+    TestQueue queue(String name) {
+        AtomicInteger next = new AtomicInteger();
+        return new TestQueue(() -> client(next.getAndIncrement()), name, name);
+    }
+
+    long liveHeapBytes(int node) throws IOException {
+        return processes.get(node).liveHeapBytes();
+    }
+
+    /** Returns when a node that was killed leads its share again. */
+    void startAgain(int node) throws IOException {
+        processes.set(node, ServerProcess.launch(options.get(node)));
+        ClusterServers.awaitMember(processes.get(node));
+        clients.set(node, new TestClient(grpcAddress(node))).close();
+        if (count() > 1) {
+            awaitBalance();
+        }
     }
 
     void kill(int node) {

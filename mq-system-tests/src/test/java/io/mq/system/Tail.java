@@ -64,6 +64,12 @@ final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
         return received.stream().filter(kind).toList();
     }
 
+    /** Ends the call in good order. */
+    void finish() {
+        call.onCompleted();
+        assertThat(awaitEnd().getCode()).isEqualTo(Status.Code.OK);
+    }
+
     Status awaitEnd() {
         soon().until(end::isDone);
         return end.join();

@@ -121,14 +121,26 @@ public final class ServerProcess implements Closeable {
 
     /** Writes down what its threads do, beside what it printed. */
     public Path dumpThreads() throws IOException {
-        Path threads = errors.resolveSibling("threads.txt");
+        return diagnose("Thread.print -l", "threads.txt");
+    }
+
+    /** What is left of its heap after a full collection. */
+    public long liveHeapBytes() throws IOException {
+        // The last line is "Total <instances> <bytes>".
+        String histogram =
+                Files.readString(diagnose("GC.class_histogram", "heap.txt")).strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    private Path diagnose(String command, String file) throws IOException {
+        Path output = errors.resolveSibling(file);
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        new ProcessBuilder(List.of(jcmd.toString(), Long.toString(pid()), "Thread.print", "-l"))
-                .redirectOutput(threads.toFile())
+        new ProcessBuilder(List.of(jcmd.toString(), Long.toString(pid()), command))
+                .redirectOutput(output.toFile())
                 .start()
                 .onExit()
                 .join();
-        return threads;
+        return output;
     }
 
     /** The memory that it has of the machine, in MiB; 0 where the machine does not tell. */

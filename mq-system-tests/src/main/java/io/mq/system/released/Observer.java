@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Looks at a version of mq as its users do, on data that the released one has stored. What it finds goes by the names of the
@@ -26,6 +27,7 @@ public final class Observer {
 
     private final Path recorded;
     private final Path work;
+    private Consumer<ServerProcess> afterwards = server -> {};
 
     /**
      * @param recorded the directory with the archives, and with the requests and commands to try
@@ -36,18 +38,32 @@ public final class Observer {
         this.work = work;
     }
 
+    /** Has more done with each server when all has been looked at. */
+    public Observer then(Consumer<ServerProcess> more) {
+        afterwards = more;
+        return this;
+    }
+
+    private Map<String, Promises> finish(ServerProcess server, Map<String, Promises> found) {
+        afterwards.accept(server);
+        return found;
+    }
+
     /** Of a node without a cluster. */
     public Map<String, Promises> singleNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
         try (ServerProcess server = ServerProcess.start(options)) {
-            return Map.of(
-                    SINGLE_NODE + ".txt",
-                    Contents.read(server.grpcAddress()),
-                    "rest.txt",
-                    RestPromises.of(server.httpUrl(), headings("rest.txt")),
-                    "commands.txt",
-                    CommandPromises.of(options(SINGLE_NODE, "commands"), headings("commands.txt"), server.httpUrl()));
+            return finish(
+                    server,
+                    Map.of(
+                            SINGLE_NODE + ".txt",
+                            Contents.read(server.grpcAddress()),
+                            "rest.txt",
+                            RestPromises.of(server.httpUrl(), headings("rest.txt")),
+                            "commands.txt",
+                            CommandPromises.of(
+                                    options(SINGLE_NODE, "commands"), headings("commands.txt"), server.httpUrl())));
         }
     }
 
@@ -55,7 +71,7 @@ public final class Observer {
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
-            return Map.of(SINGLE_NODE + ".txt", Contents.read(server.grpcAddress()));
+            return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server.grpcAddress())));
         }
     }
 
@@ -63,13 +79,15 @@ public final class Observer {
     public Map<String, Promises> clusterNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
-            return Map.of(
-                    CLUSTER_NODE + ".txt",
-                    Contents.read(server.grpcAddress()),
-                    "cluster-rest.txt",
-                    RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
-                    "metrics.txt",
-                    MetricPromises.of(get(server.httpUrl() + "/metrics")));
+            return finish(
+                    server,
+                    Map.of(
+                            CLUSTER_NODE + ".txt",
+                            Contents.read(server.grpcAddress()),
+                            "cluster-rest.txt",
+                            RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
+                            "metrics.txt",
+                            MetricPromises.of(get(server.httpUrl() + "/metrics"))));
         }
     }
 

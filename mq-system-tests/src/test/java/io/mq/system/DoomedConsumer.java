@@ -1,0 +1,41 @@
+package io.mq.system;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/** A process that takes one message of a queue group, prints its attempt, and waits to be killed. */
+final class DoomedConsumer {
+
+    private DoomedConsumer() {}
+
+    /** @return the attempt of the message that a new process held when it got kill -9 */
+    static int killAtDelivery(String address, TestQueue queue) throws IOException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        DoomedConsumer.class.getName(),
+                        address,
+                        queue.topic(),
+                        queue.group())
+                .start();
+        try {
+            String line = process.inputReader(StandardCharsets.UTF_8).readLine();
+            if (line == null) {
+                throw new AssertionError(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+            }
+            return Integer.parseInt(line);
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    public static void main(String[] args) {
+        TestClient client = new TestClient(args[0]);
+        var stream = new TestQueue(() -> client, args[1], args[2]).consume(1);
+        System.out.println(TestQueue.leased(stream, 1).get(0).getDeliveryAttempt());
+        stream.awaitEnd();
+    }
+}

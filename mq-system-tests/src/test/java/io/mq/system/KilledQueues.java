@@ -1,0 +1,121 @@
+package io.mq.system;
+
+import static io.mq.system.ConsumersContract.PARTITIONS;
+import static io.mq.system.Tail.soon;
+import static io.mq.system.chaos.Calls.millis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.proto.GroupSettings;
+import io.mq.proto.Message;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.RedriveProgress;
+import io.mq.proto.RedriveRequest;
+import io.mq.proto.Settlement.Action;
+import io.mq.system.chaos.QueueRound;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Queues in the midst of their work when the first node is killed. Each has partitions in all shards, so that node led some. */
+final class KilledQueues {
+
+    static final int GAPS = 50_000;
+    static final int DELAYED = 5_000_000;
+
+    private static final int BATCH_MESSAGES = 5000;
+
+    /** For each partition: a redrive of ten seconds. */
+    private static final int DEAD = 20;
+
+    private static final int REDRIVEN_PER_SECOND = 2;
+
+    final TestQueue gaps;
+    final TestQueue delayed;
+    final TestQueue redriven;
+    final TestQueue held;
+    final QueueRound round;
+
+    List<Message> unacknowledged;
+    List<Message> dead;
+    List<Message> ackedDuringRedrive;
+    List<Message> heldMessages;
+    RedriveProgress redriveAtKill;
+    long heapBytesWithoutDelayed;
+    long heapBytesWithDelayed;
+    long heapBytesAfterRestart;
+
+    private final Servers servers;
+
+    private KilledQueues(Servers servers) {
+        this.servers = servers;
+        gaps = servers.queue("gaps");
+        delayed = servers.queue("delayed");
+        redriven = servers.queue("redriven");
+        held = servers.queue("held");
+        round = new QueueRound(IntStream.range(0, servers.count())
+                .mapToObj(servers::grpcAddress)
+                .toList());
+    }
+
+    /** Returns when the node is back. */
+    static KilledQueues of(Servers servers) throws IOException {
+        KilledQueues queues = new KilledQueues(servers);
+        queues.run();
+        return queues;
+    }
+
+    private void run() throws IOException {
+        Stream.of(gaps, delayed, redriven, held)
+                .forEach(queue -> servers.client(0).createTopic(queue.topic(), PARTITIONS));
+        ackEverySecond();
+        delayMillions();
+        publishToEach(held, 1);
+        heldMessages = held.receive(PARTITIONS);
+        try (round) {
+            round.begin();
+            beginRedrive();
+            servers.kill(0);
+        }
+        servers.startAgain(0);
+        heapBytesAfterRestart = servers.liveHeapBytes(0);
+    }
+
+    private static void publishToEach(TestQueue queue, int count) {
+        IntStream.range(0, PARTITIONS).forEach(partition -> queue.publish(partition, TestQueue.batch(count)));
+    }
+
+    private void ackEverySecond() {
+        for (int i = 0; i < 2 * GAPS / BATCH_MESSAGES; i++) {
+            gaps.publish(i % PARTITIONS, TestQueue.batch(BATCH_MESSAGES));
+        }
+        Map<Boolean, List<Message>> byEvenOffset = gaps.receive(2 * GAPS).stream()
+                .collect(Collectors.partitioningBy(message -> message.getOffset() % 2 == 0));
+        gaps.settle(byEvenOffset.get(true), Action.ACK);
+        unacknowledged = byEvenOffset.get(false);
+    }
+
+    private void delayMillions() throws IOException {
+        heapBytesWithoutDelayed = servers.liveHeapBytes(0);
+        PublishBatchRequest batch = TestQueue.batch(BATCH_MESSAGES).build();
+        IntStream.range(0, DELAYED / BATCH_MESSAGES)
+                .parallel()
+                .forEach(i -> delayed.publish(
+                        i % PARTITIONS, batch.toBuilder().setDelay(millis(TimeUnit.MINUTES.toMillis(60L + i)))));
+        heapBytesWithDelayed = servers.liveHeapBytes(0);
+    }
+
+    private void beginRedrive() {
+        redriven.create(GroupSettings.newBuilder().setBrakePercent(100));
+        publishToEach(redriven, DEAD);
+        dead = redriven.work(DEAD * PARTITIONS, Action.REJECT);
+        redriven.redrive(RedriveRequest.Action.START, REDRIVEN_PER_SECOND);
+        ackedDuringRedrive = soon().until(redriven::receive, some -> !some.isEmpty());
+        assertThat(redriven.redrive(RedriveRequest.Action.STOP, 0).getState()).isEqualTo(RedriveProgress.State.STOPPED);
+        redriven.settle(ackedDuringRedrive, Action.ACK);
+        redriveAtKill = redriven.redrive(RedriveRequest.Action.RESUME, 0);
+    }
+}

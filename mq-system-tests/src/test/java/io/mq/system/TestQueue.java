@@ -1,0 +1,238 @@
+package io.mq.system;
+
+import static io.mq.system.Tail.soon;
+import static io.mq.system.chaos.Calls.millis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.mq.batch.Record;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.DescribeTopicRequest;
+import io.mq.proto.ExplainDeliveryRequest;
+import io.mq.proto.Explanation;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.Message;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
+import io.mq.proto.PeekRequest;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.QueueFigures;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.RecordBatch;
+import io.mq.proto.RedriveProgress;
+import io.mq.proto.RedriveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.SettleResult;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import io.mq.proto.TopicDescription;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The calls of one queue group in one topic.
+ *
+ * @param clients asked for each call
+ */
+record TestQueue(Supplier<TestClient> clients, String topic, String group) {
+
+    /** Longer than any test. */
+    static final long HOUR_MILLIS = 3_600_000;
+
+    /** Of messages or settlements in one call. */
+    static final int CALL_MAX = 1000;
+
+    MessageQueueServiceBlockingStub calls() {
+        return clients.get().calls();
+    }
+
+    /** Makes the group a queue group in which no lease expires by itself. */
+    void create(GroupSettings.Builder settings) {
+        calls().alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(group)
+                .setSettings(settings.setAckMode(AckMode.QUEUE).setLease(millis(HOUR_MILLIS)))
+                .build());
+    }
+
+    static PublishRequest.Builder keyed(String key) {
+        return PublishRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setPayload(ByteString.copyFromUtf8("job"));
+    }
+
+    /** To the first partition. */
+    void publish(PublishRequest.Builder message) {
+        calls().publish(message.setTopic(topic).setPartition(0).build());
+    }
+
+    /** So many messages of one byte, without keys. */
+    static PublishBatchRequest.Builder batch(int count) {
+        Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
+        ByteBuffer bytes =
+                io.mq.batch.RecordBatch.of(Collections.nCopies(count, record)).bytes();
+        try {
+            return PublishBatchRequest.newBuilder().setBatch(RecordBatch.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    void publish(int partition, PublishBatchRequest.Builder batch) {
+        calls().publishBatch(batch.setTopic(topic).setPartition(partition).build());
+    }
+
+    /** What a consumer that holds nothing is given within a second. */
+    List<Message> receive() {
+        return calls().receive(ReceiveRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup(group)
+                        .setConsumerId("worker-" + System.nanoTime())
+                        .setMessagesMax(CALL_MAX)
+                        .setWait(millis(1000))
+                        .setLease(millis(HOUR_MILLIS))
+                        .build())
+                .getMessagesList();
+    }
+
+    /** Receives until exactly so many have come. */
+    List<Message> receive(int count) {
+        return receive(count, some -> {});
+    }
+
+    /** The same, and settles each as it comes. */
+    List<Message> work(int count, Action action) {
+        return receive(count, some -> settle(some, action));
+    }
+
+    private List<Message> receive(int count, Consumer<List<Message>> work) {
+        List<Message> all = new ArrayList<>();
+        while (all.size() < count) {
+            List<Message> some = soon().alias("more than %d of %d messages".formatted(all.size(), count))
+                    .until(this::receive, got -> !got.isEmpty());
+            work.accept(some);
+            all.addAll(some);
+        }
+        assertThat(all.size()).isEqualTo(count);
+        return all;
+    }
+
+    Tail<ConsumeRequest, ConsumeResponse> consume(int prefetch) {
+        return Tail.consume(
+                clients.get(),
+                ConsumeInit.newBuilder()
+                        .addTopics(topic)
+                        .setConsumerGroup(group)
+                        .setAckMode(AckMode.QUEUE)
+                        .setPrefetch(prefetch));
+    }
+
+    /** Waits until a stream has brought so many, and answers all that it has. */
+    static List<Message> leased(Tail<ConsumeRequest, ConsumeResponse> stream, int count) {
+        return soon().until(
+                        () -> stream.atLeast(1).stream()
+                                .flatMap(each -> each.getLeased().getMessagesList().stream())
+                                .toList(),
+                        messages -> messages.size() >= count);
+    }
+
+    static Settlement.Builder as(Action action) {
+        return Settlement.newBuilder().setAction(action);
+    }
+
+    static List<Settlement> settlements(List<Message> messages, Settlement.Builder how) {
+        return messages.stream()
+                .map(message -> how.setToken(message.getToken()).build())
+                .toList();
+    }
+
+    List<SettleResult> trySettle(List<Message> messages, Settlement.Builder how) {
+        return calls().settle(SettleRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup(group)
+                        .addAllSettlements(settlements(messages, how))
+                        .build())
+                .getResultsList();
+    }
+
+    void settle(List<Message> messages, Action action) {
+        settle(messages, as(action));
+    }
+
+    /** Any number, all of which must succeed. */
+    void settle(List<Message> messages, Settlement.Builder how) {
+        for (int from = 0; from < messages.size(); from += CALL_MAX) {
+            List<Message> some = messages.subList(from, Math.min(messages.size(), from + CALL_MAX));
+            assertThat(trySettle(some, how)).hasSameSizeAs(some).noneMatch(SettleResult::hasFailed);
+        }
+    }
+
+    /** Of a message in the first partition. */
+    Explanation explain(long offset) {
+        return calls().explainDelivery(ExplainDeliveryRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .setOffset(offset)
+                .build());
+    }
+
+    RedriveProgress redrive(RedriveRequest.Action action, int perSecond) {
+        return calls().redrive(RedriveRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .setAction(action)
+                .setPerSecond(perSecond)
+                .build());
+    }
+
+    QueueFigures figures() {
+        return calls().describeConsumerGroup(DescribeConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup(group)
+                        .build())
+                .getQueues(0);
+    }
+
+    /** The group has no backlog, and has come to these ends. */
+    void assertThrough(long acknowledged, long dead) {
+        assertThat(figures())
+                .returns(
+                        0L,
+                        each -> each.getReady()
+                                + each.getLeased()
+                                + each.getDelayed()
+                                + each.getBlocked()
+                                + each.getParked())
+                .returns(acknowledged, QueueFigures::getAcknowledged)
+                .returns(dead, QueueFigures::getDead);
+    }
+
+    TopicDescription describeTopic() {
+        return calls().describeTopic(
+                        DescribeTopicRequest.newBuilder().setName(topic).build())
+                .getTopic();
+    }
+
+    List<Message> deadLetters(int partition) {
+        return calls().peek(PeekRequest.newBuilder()
+                        .setTopic(topic + ".dlq")
+                        .setPartition(partition)
+                        .setMessagesMax(CALL_MAX)
+                        .build())
+                .getMessagesList();
+    }
+
+    /** Sorted, so that two lists are equal where they have each message as often. */
+    static List<String> ids(List<Message> messages) {
+        return messages.stream().map(Message::getMessageId).sorted().toList();
+    }
+}
