@@ -99,8 +99,7 @@ final class SealKeeper {
             return;
         }
         // A shredded topic's key must never come under the new master key, and this shard may not have dropped it yet.
-        // The
-        // catalog has the deletion before it has that master key.
+        // The catalog has the deletion before it has that master key.
         if (!uses(shards.catalog(), masterKeyId)) {
             return;
         }

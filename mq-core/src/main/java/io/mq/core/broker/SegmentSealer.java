@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.message.Topic;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.SealedBatch;
@@ -96,7 +97,7 @@ final class SegmentSealer {
 
     private static List<PartitionId> partitions(Shard shard) {
         return shard.state().catalog().topics().stream()
-                .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(topic::partition))
+                .flatMap(Topic::logs)
                 .toList();
     }
 

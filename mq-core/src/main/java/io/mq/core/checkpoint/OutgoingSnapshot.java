@@ -71,9 +71,7 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     private void addSegments(ShardDirectory directory, StateImage state, Topic topic) throws IOException {
-        for (int i = 0; i < topic.partitions(); i++) {
-            PartitionId partition = topic.partition(i);
-            LogState log = state.rows(Logs.LOGS).getOrDefault(partition, LogState.NEW);
+        for (PartitionId partition : topic.logs().filter(state.rows(Logs.LOGS)::containsKey).toList()) { LogState log = state.rows(Logs.LOGS).get(partition);
             for (SegmentFile segment : SegmentFile.of(disk, directory.partition(topic, partition), log)) {
                 add(relative(directory.topics(), segment.file()), segment.file(), segment.bytes());
             }

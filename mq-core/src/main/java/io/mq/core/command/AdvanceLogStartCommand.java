@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Gives up the messages below an offset. Retention decides once and journals its decision, so that a replay, or a
- * replica with another clock, gives up the same ones.
+ * replica with another clock, gives up the same ones. What a queue or a schedule still needs stays.
  *
  * @param logStart the first offset that stays; an offset behind the present start changes nothing
  */

@@ -14,12 +14,12 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
 
     @Override
     public CommandType type() {
-        return CommandType.ALTER_TOPIC;
+        return change.lifetime().isSet() ? CommandType.ALTER_TOPIC_WITH_LIFETIME : CommandType.ALTER_TOPIC;
     }
 
     @Override
     public int sizeInBytes() {
-        return 4 + 4 + TopicFields.CONFIG_BYTES;
+        return 4 + 4 + TopicFields.sizeOf(change);
     }
 
     @Override
@@ -35,4 +35,6 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
     static AlterTopicCommand readFirst(ByteBuffer source) {
         return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.firstConfig(source));
     }
+
+static AlterTopicCommand readWithLifetime(ByteBuffer source) { return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source)); }
 }

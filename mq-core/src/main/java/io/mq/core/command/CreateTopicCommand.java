@@ -25,12 +25,13 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
-        return shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
+        if (config.lifetime().isSet()) { return CommandType.CREATE_TOPIC_WITH_LIFETIME; }
+return shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
     }
 
     @Override
     public int sizeInBytes() {
-        return Fields.sizeOf(name) + 4 + TopicFields.CONFIG_BYTES + 4 + Fields.TIME_BYTES + (shards == 1 ? 0 : 4);
+        return Fields.sizeOf(name) + 4 + TopicFields.sizeOf(config) + 4 + Fields.TIME_BYTES + (type() == CommandType.CREATE_TOPIC ? 0 : 4);
     }
 
     @Override
@@ -40,7 +41,7 @@ public record CreateTopicCommand(
         TopicFields.put(target, config);
         target.putInt(segmentBytes);
         Fields.put(target, createdAt);
-        if (shards != 1) {
+        if (type() != CommandType.CREATE_TOPIC) {
             target.putInt(shards);
         }
     }
@@ -69,4 +70,6 @@ public record CreateTopicCommand(
                 command.createdAt,
                 source.getInt());
     }
+
+static CreateTopicCommand readWithLifetime(ByteBuffer source) { return new CreateTopicCommand(Fields.text(source), source.getInt(), TopicFields.configWithLifetime(source), source.getInt(), Fields.time(source), source.getInt()); }
 }

@@ -22,8 +22,11 @@ public final class Levels {
     /** The catalog keeps placements and groups, and consumers are sent messages by other nodes than their group's home. */
     public static final int SCALE_OUT = 5;
 
-    /** The newest that this version of mq knows. */
-    public static final int NEWEST = SCALE_OUT;
+    /** Nodes keep queue groups, filters, scheduled messages and times to live. */
+public static final int QUEUES = 6;
+
+/** The newest that this version of mq knows. */
+    public static final int NEWEST = QUEUES;
 
     private Levels() {}
 }

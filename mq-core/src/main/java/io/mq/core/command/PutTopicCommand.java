@@ -1,5 +1,7 @@
 package io.mq.core.command;
 
+import java.util.function.Function;
+import io.mq.core.message.TopicConfig;
 import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import java.nio.ByteBuffer;
@@ -13,18 +15,21 @@ import java.nio.ByteBuffer;
  */
 public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Command<Topic> {
 
-    public PutTopicCommand(Topic topic) {
+    public PutTopicCommand { hasPlacement |= topic.config().lifetime().isSet(); }
+
+public PutTopicCommand(Topic topic) {
         this(topic, false);
     }
 
     @Override
     public CommandType type() {
-        return hasPlacement ? CommandType.PUT_PLACED_TOPIC : CommandType.PUT_TOPIC;
+        if (topic.config().lifetime().isSet()) { return CommandType.PUT_TOPIC_WITH_LIFETIME; }
+return hasPlacement ? CommandType.PUT_PLACED_TOPIC : CommandType.PUT_TOPIC;
     }
 
     @Override
     public int sizeInBytes() {
-        int bytes = 4 + Fields.sizeOf(topic.name()) + 4 + TopicFields.CONFIG_BYTES + 4 + Fields.TIME_BYTES + 4;
+        int bytes = 4 + Fields.sizeOf(topic.name()) + 4 + TopicFields.sizeOf(topic.config()) + 4 + Fields.TIME_BYTES + 4;
         return hasPlacement ? bytes + 4 + topic.placement().toBytes().length : bytes;
     }
 
@@ -42,18 +47,15 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Comm
         }
     }
 
-    static PutTopicCommand read(ByteBuffer source) {
-        return new PutTopicCommand(new Topic(
-                source.getInt(),
-                Fields.text(source),
-                source.getInt(),
-                TopicFields.config(source),
-                source.getInt(),
-                Fields.time(source),
-                source.getInt()));
-    }
+    static PutTopicCommand read(ByteBuffer source) { return new PutTopicCommand(topic(source, TopicFields::config)); }
 
-    static PutTopicCommand readWithPlacement(ByteBuffer source) {
-        return new PutTopicCommand(read(source).topic.with(Placement.fromBytes(Fields.bytes(source))), true);
-    }
+static PutTopicCommand readWithPlacement(ByteBuffer source) { return placed(topic(source, TopicFields::config), source); }
+
+static PutTopicCommand readWithLifetime(ByteBuffer source) { return placed(topic(source, TopicFields::configWithLifetime), source); }
+
+private static Topic topic(ByteBuffer source, Function<ByteBuffer, TopicConfig> config) {
+return new Topic(source.getInt(), Fields.text(source), source.getInt(), config.apply(source), source.getInt(), Fields.time(source), source.getInt());
+}
+
+private static PutTopicCommand placed(Topic topic, ByteBuffer source) { return new PutTopicCommand(topic.with(Placement.fromBytes(Fields.bytes(source))), true); }
 }

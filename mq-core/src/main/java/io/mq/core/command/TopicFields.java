@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -9,11 +10,11 @@ import java.util.OptionalLong;
 
 /**
  * A topic's configuration as commands have it: retention in milliseconds 8, retention bytes 8, message bytes max 4, each 0
- * for unset, and validate compressed 1, which is 0 for unset, 1 for no and 2 for yes.
+ * for unset, and validate compressed 1, which is 0 for unset, 1 for no and 2 for yes. A {@link Lifetime} follows in the layouts that are named so.
  */
 final class TopicFields {
 
-    static final int CONFIG_BYTES = 21;
+    private static final int CONFIG_BYTES = 21;
 
     private static final byte UNSET = 0;
     private static final byte NO = 1;
@@ -26,7 +27,16 @@ final class TopicFields {
         target.putLong(config.retentionBytes().orElse(0L));
         target.putInt(config.messageBytesMax().orElse(0));
         target.put(config.validateCompressed().map(yes -> yes ? YES : NO).orElse(UNSET));
-    }
+if (config.lifetime().isSet()) { target.put(config.lifetime().toBytes()); } }
+
+static int sizeOf(TopicConfig config) { return CONFIG_BYTES + (config.lifetime().isSet() ? Lifetime.BYTES : 0); }
+
+static TopicConfig configWithLifetime(ByteBuffer source) {
+TopicConfig config = config(source);
+byte[] lifetime = new byte[Lifetime.BYTES];
+source.get(lifetime);
+return config.withLifetime(Lifetime.fromBytes(lifetime));
+}
 
     static TopicConfig config(ByteBuffer source) {
         return firstConfig(source).with(validateCompressed(source.get()));

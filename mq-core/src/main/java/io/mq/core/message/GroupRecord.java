@@ -8,6 +8,7 @@ public record GroupRecord(String name, Kind kind, Instant createdAt) {
     /** How a group reads its topics. Stored by name. */
     public enum Kind {
         /** In order, one member to a partition, by committed offset. */
-        LOG
-    }
+        LOG,
+/** Each message is leased to one member, and settled by itself. */
+QUEUE }
 }

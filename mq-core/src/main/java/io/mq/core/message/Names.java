@@ -1,5 +1,6 @@
 package io.mq.core.message;
 
+import java.util.Optional;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.util.Map;
@@ -34,7 +35,12 @@ public final class Names {
                 Map.of("field", field));
     }
 
-    private static boolean isValid(String name, int charsMax) {
+    /** The name of the topic whose dead letters a topic of this name has. */
+public static Optional<String> originOfDeadLetters(String topic) {
+return topic.endsWith(DEAD_LETTER_SUFFIX) ? Optional.of(topic.substring(0, topic.length() - DEAD_LETTER_SUFFIX.length())) : Optional.empty();
+}
+
+private static boolean isValid(String name, int charsMax) {
         if (name.isEmpty() || name.length() > charsMax || name.equals(".") || name.equals("..")) {
             return false;
         }

@@ -1,5 +1,11 @@
 package io.mq.core.state;
 
+import io.mq.core.message.GroupSettings;
+import java.util.Collections;
+import java.time.Instant;
+import io.mq.core.command.ConfigureGroupCommand;
+import java.util.Set;
+import io.mq.core.filter.Filter;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.message.GroupRecord;
@@ -9,13 +15,20 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The records of consumer groups. Changed by the state's thread, read by any. */
+/** The records of consumer groups and, in the catalog, their settings. Changed by the state's thread, read by any. */
 public final class GroupRecords implements StatePart {
 
     public static final StateTable<String, GroupRecord> GROUPS = new GroupRecordRows();
+public static final StateTable<String, GroupSettings> SETTINGS = new GroupSettingsRows();
 
     private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
+private final Map<String, Configured> configured = new ConcurrentHashMap<>();
+private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+
+private record Configured(GroupSettings settings, Filter filter) {
+Configured(GroupSettings settings) { this(settings, Filter.parse(settings.filter())); }
+}
 
     GroupRecords() {}
 
@@ -23,7 +36,15 @@ public final class GroupRecords implements StatePart {
         return Optional.ofNullable(byName.get(name));
     }
 
-    public Stream<GroupRecord> all() {
+    /** Empty for a group that was never given any. */
+public Optional<GroupSettings> settings(String name) { return Optional.ofNullable(configured.get(name)).map(Configured::settings); }
+
+Filter filter(String name) { Configured group = configured.get(name); return group == null ? Filter.ALL : group.filter; }
+
+/** The groups that have settings, as a view. */
+Set<String> configured() { return Collections.unmodifiableSet(configured.keySet()); }
+
+public Stream<GroupRecord> all() {
         return byName.values().stream();
     }
 
@@ -33,21 +54,30 @@ public final class GroupRecords implements StatePart {
 
     @Override
     public void addRules(Rules rules) {
-        rules.on(PutGroupRecordCommand.class, command -> put(command.group()))
+        rules.on(PutGroupRecordCommand.class, command -> !configured.containsKey(command.group().name()) && put(command.group())).on(ConfigureGroupCommand.class, this::configure)
                 .on(
                         DeleteGroupRecordCommand.class,
                         command -> find(command.group())
                                 .filter(group -> group.createdAt().equals(command.createdAt()))
-                                .map(group -> delete(group.name()))
+                                .filter(group -> !configured.containsKey(group.name())).map(group -> delete(group.name()))
                                 .orElse(false));
     }
 
-    private boolean put(GroupRecord group) {
+    private boolean configure(ConfigureGroupCommand command) {
+String name = command.group();
+if (!settings(name).equals(command.expected())) { return false; }
+configured.put(name, new Configured(command.settings()));
+changedSettings.put(name, command.settings());
+put(new GroupRecord(name, command.settings().kind(), find(name).map(GroupRecord::createdAt).orElse(Instant.ofEpochMilli(command.now()))));
+return true;
+}
+
+private boolean put(GroupRecord group) {
         changes.put(group.name(), group);
         return byName.put(group.name(), group) == null;
     }
 
-    boolean delete(String name) {
+    boolean delete(String name) {if (configured.remove(name) != null) { changedSettings.remove(name); }
         boolean wasThere = byName.remove(name) != null;
         if (wasThere) {
             changes.remove(name);
@@ -57,17 +87,17 @@ public final class GroupRecords implements StatePart {
 
     @Override
     public void load(StateImage image) {
-        byName.putAll(image.rows(GROUPS));
+        byName.putAll(image.rows(GROUPS));image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
-        delta.add(GROUPS, changes.take());
+        delta.add(GROUPS, changes.take()).add(SETTINGS, changedSettings.take());
     }
 
     @Override
     public void clear() {
-        byName.clear();
+        byName.clear();configured.clear();
     }
 
     @Override

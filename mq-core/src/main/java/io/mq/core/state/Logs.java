@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The log of every partition that the shard holds. Changed by the state's thread, read by any. */
+/** The log of every partition that the shard holds, and their side logs. Changed by the state's thread, read by any. */
 public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = new LogRows();
@@ -48,7 +48,8 @@ public final class Logs implements StatePart {
     private final TopicKeys keys;
     private final Supplier<StateListener> listener;
 
-    private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>();
+    private final List<LogUser> users = new ArrayList<>();
+private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>();
 
     /** Logs with batches that are applied and not yet in their segments. */
     private final Map<PartitionId, SegmentLog> unrevealed = new LinkedHashMap<>();
@@ -111,7 +112,22 @@ public final class Logs implements StatePart {
         return keys.use(command.masterKeyId());
     }
 
-    private Appended append(AppendCommand command) throws IOException {
+    /** The lowest offset of a log that a queue or a schedule needs; {@link Long#MAX_VALUE} for none. */
+public long firstNeeded(PartitionId log) { return users.stream().mapToLong(user -> user.firstNeeded(log)).min().orElse(Long.MAX_VALUE); }
+
+void usedBy(LogUser user) { users.add(user); }
+
+/** Appends what another part's command carries, and answers its first offset. A side log comes with its first batch. */
+long append(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
+if (!byPartition.containsKey(log)) {
+require(log.main());
+keys.requireStorable(log.topicId(), batch);
+open(topic, log, LogState.NEW);
+}
+return append(new AppendCommand(log, batch)).baseOffset();
+}
+
+private Appended append(AppendCommand command) throws IOException {
         PartitionId partition = command.partition();
         SegmentLog log = require(partition);
         RecordBatch batch = command.batch();
@@ -144,7 +160,9 @@ public final class Logs implements StatePart {
 
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
-        log.advanceStart(command.logStart());
+        
+log.advanceStart(Math.min(command.logStart(), firstNeeded(command.partition())));
+users.forEach(user -> user.truncated(command.partition(), log.start()));
         changed.put(command.partition(), log);
         listener.get().startAdvanced(log);
         return new Advanced(log.start());
@@ -218,9 +236,7 @@ public final class Logs implements StatePart {
     @Override
     public void removeTopic(Topic topic) {
         List<SegmentLog> removed = new ArrayList<>();
-        for (int i = 0; i < topic.partitions(); i++) {
-            PartitionId partition = topic.partition(i);
-            SegmentLog log = byPartition.remove(partition);
+        for (PartitionId partition : topic.logs().toList()) { SegmentLog log = byPartition.remove(partition);
             if (log != null) {
                 removed.add(log);
                 unrevealed.remove(partition);
@@ -234,9 +250,8 @@ public final class Logs implements StatePart {
     /** @throws CorruptFileException where a log holds less than the checkpoint had forced */
     @Override
     public void load(StateImage image) throws IOException {
-        for (Topic topic : Placements.topicsOf(image)) {
-            open(topic, 0, image.rows(LOGS));
-        }
+        for (Topic topic : Catalog.topicsOf(image)) { open(topic, 0, image.rows(LOGS));
+for (PartitionId side : topic.logs().filter(log -> log.isSide() && image.rows(LOGS).containsKey(log)).toList()) { open(topic, side, image.rows(LOGS).get(side)); } }
     }
 
     @Override

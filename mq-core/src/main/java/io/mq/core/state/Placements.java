@@ -23,12 +23,7 @@ public final class Placements implements StatePart {
         this.level = level;
     }
 
-    /** The topics of a checkpoint, each with the placement that is kept for it. */
-    static List<Topic> topicsOf(StateImage image) {
-        return image.rows(Catalog.TOPICS).values().stream()
-                .map(topic -> topic.with(image.rows(BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
-                .toList();
-    }
+    
 
     private boolean areKept() {
         return level.level() >= Levels.SCALE_OUT;

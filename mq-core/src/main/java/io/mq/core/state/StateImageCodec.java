@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public final class StateImageCodec {
 
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     /** The oldest that is written. */
     private static final int VERSION_MIN = 2;

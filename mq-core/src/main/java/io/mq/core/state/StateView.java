@@ -1,5 +1,11 @@
 package io.mq.core.state;
 
+import java.util.Comparator;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.backlog.Backlog;
+import java.util.stream.IntStream;
+import io.mq.core.message.QueueId;
+import io.mq.core.filter.Filter;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
@@ -23,13 +29,14 @@ import java.util.stream.Stream;
 public final class StateView {
 
     private final Catalog catalog;
+private final GroupRecords records;
 
     /** All shards, the first included. */
     private final List<ShardState> shards;
 
     public StateView(List<ShardState> shards) {
         this.shards = List.copyOf(shards);
-        this.catalog = shards.get(0).catalog();
+        this.catalog = shards.get(0).catalog();this.records = shards.get(0).groups();
     }
 
     // --- topics ---
@@ -144,20 +151,50 @@ public final class StateView {
         return shards.stream().flatMap(shard -> shard.offsets().of(group).stream());
     }
 
-    /** The names of all groups that have committed something, sorted. */
+    /** The names of all groups that have committed something or have settings, sorted. */
     public Set<String> groups() {
-        Set<String> names = new TreeSet<>();
+        Set<String> names = new TreeSet<>(records.configured());
         shards.forEach(shard -> names.addAll(shard.offsets().groups()));
         return names;
     }
 
-    /** Whether the group has committed something. */
+    /** Whether the group has committed something or has settings. */
     public boolean hasGroup(String group) {
-        return shards.stream().anyMatch(shard -> shard.offsets().contains(group));
+        return records.configured().contains(group) || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
     }
 
-    /** How many groups have committed something; those that have in several shards count as often. */
+    /** How many groups there are at the most: one counts for its settings, and for each shard that it has offsets in. */
     public int groupCount() {
-        return shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
+        return records.configured().size() + shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
     }
+
+
+public GroupSettings settings(String group) { return records.settings(group).orElse(GroupSettings.DEFAULTS); }
+
+public Filter filter(String group) { return records.filter(group); }
+
+/** The topics in which a group has offsets, by name. */
+public List<Topic> topicsOf(String group) {
+return offsets(group).map(offset -> offset.partition().topicId()).distinct().flatMap(id -> topic(id).stream()).sorted(Comparator.comparing(Topic::name)).toList();
+}
+
+// --- queues and schedules ---
+
+public List<String> queueGroups() { return records.configured().stream().filter(group -> settings(group).isQueue()).toList(); }
+
+/** Empty where the group has not begun in the partition. */
+public Optional<Backlog> backlog(String group, Topic topic, int partition) {
+return shards.get(topic.shardOf(partition)).backlogs().find(new QueueId(group, topic.partition(partition)));
+}
+
+public List<Backlog> backlogs(String group, Topic topic) {
+return IntStream.range(0, topic.partitions()).boxed().flatMap(partition -> backlog(group, topic, partition).stream()).toList();
+}
+
+/** What all backlogs take of the heap. */
+public long backlogBytes() { return shards.stream().mapToLong(shard -> shard.backlogs().heapBytes()).sum(); }
+
+public Stream<Timetable> timetables() { return shards.stream().flatMap(shard -> shard.timetables().all()); }
+
+public List<Timetable> timetables(Topic topic, int partition) { return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition)); }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.Optional;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,7 +22,10 @@ final class TableChanges<K, V> {
         removed.add(key);
     }
 
-    /** Everything noted since the last call. */
+    /** @param value empty for a row that is gone */
+void set(K key, Optional<V> value) { value.ifPresentOrElse(present -> put(key, present), () -> remove(key)); }
+
+/** Everything noted since the last call. */
     TableDelta<K, V> take() {
         TableDelta<K, V> taken = new TableDelta<>(removed, put);
         removed = new HashSet<>();

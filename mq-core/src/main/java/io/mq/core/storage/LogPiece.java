@@ -44,9 +44,8 @@ public final class LogPiece {
         try {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
-            // Where the records cannot be asked, the next segment decides: this one would stay for ever otherwise. One
-            // that
-            // was replaced meanwhile can be asked the next time.
+            // Where the records cannot be asked, the next segment decides: this one would stay for ever otherwise.
+// One that was replaced meanwhile can be asked the next time.
             return segment.isReplaced();
         }
     }

@@ -59,7 +59,7 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
     }
 
     public Path partition(Topic topic, PartitionId partition) {
-        return topic(topic).resolve(Integer.toString(partition.partition()));
+        return topic(topic).resolve(partition.name());
     }
 
     /** The directories of topics, whether or not the catalog still knows them. */

@@ -17,7 +17,7 @@ import java.sql.Statement;
 final class Schema {
 
     /** The newest script. */
-    static final int VERSION = 10;
+    static final int VERSION = 11;
 
     /** What every database has at least. */
     static final int OLDEST = 5;
