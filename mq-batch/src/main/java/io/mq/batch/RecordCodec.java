@@ -34,7 +34,8 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    static int sizeOf(Record record) {
+    /** As it is encoded. */
+public static int sizeOf(Record record) {
         int size = fieldSize(record.payload().remaining());
         for (Header header : record.headers()) {
             size += fieldSize(entrySize(header));

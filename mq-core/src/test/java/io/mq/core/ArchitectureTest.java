@@ -61,7 +61,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule stateKnowsStorageAndCommands =
-            arrows("state", "storage", "command", "message", "access", "file", "error");
+            arrows("state", "backlog", "filter", "storage", "command", "message", "access", "file", "error");
 
     @ArchTest
     static final ArchRule checkpointKnowsStateStorageAndJournal =
@@ -69,10 +69,16 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule deliveryKnowsState =
-            arrows("delivery", "state", "storage", "seal", "message", "file", "error");
+            arrows("delivery", "state", "filter", "storage", "seal", "message", "file", "error");
 
     @ArchTest
     static final ArchRule placementKnowsNobody = arrows("placement");
+
+@ArchTest static final ArchRule filterKnowsErrors = arrows("filter", "error");
+
+@ArchTest static final ArchRule backlogKnowsCommandsAndNoDisk = arrows("backlog", "command", "message");
+
+@ArchTest static final ArchRule queueKnowsStateAndDelivery = arrows("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
 
     @ArchTest
     static final ArchRule clusterKnowsErrors = arrows("cluster", "error");

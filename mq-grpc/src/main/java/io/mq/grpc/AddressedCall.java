@@ -59,11 +59,11 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
         InputStream first = RawBytes.kept(message);
         RequestAddress address =
                 RequestAddress.of(method.getMethodDescriptor().getFullMethodName(), RawBytes.peek(first));
-        if (broker.knowsTopics(address.topics())) {
+        if (address.isKnownTo(broker)) {
             start(address, first);
             return;
         }
-        // Another node may have answered already that the topic is there.
+        // Another node may have answered already that the topic or the group is there.
         Context context = Context.current();
         var whenCaughtUp =
                 broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);

@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -60,4 +61,13 @@ final class Answers {
     <T> void compute(StreamObserver<T> caller, Supplier<T> call) {
         send(caller, () -> caughtUp.get().thenApplyAsync(done -> call.get(), queries));
     }
+
+/** Answers with what may be large, and is read again where it has to wait for memory. */
+<T extends MessageLite> void sendLarge(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> reader) {
+Outlet outlet = Outlets.ofCurrentCall();
+ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) caller;
+call.setOnCloseHandler(outlet::end);
+call.setOnCancelHandler(outlet::end);
+send(caller, () -> outlet.read(reader, MessageLite::getSerializedSize));
+}
 }

@@ -73,17 +73,11 @@ final class BatchCalls {
     }
 
     private StreamObserver<ConsumeRequest> consume(StreamObserver<RawAnswer> caller) {
-        ConsumeStream opened = new ConsumeStream(
-                calls.ofCurrentCall(),
-                homes,
-                (ServerCallStreamObserver<RawAnswer>) caller,
-                consumeConfig,
-                sendBudget,
-                ClientAddress.ofCurrentCall(),
-                Outlets.ofCurrentCall(),
-                loops.ifCurrent());
-        opened.begin();
-        return opened;
+        ServerCallStreamObserver<RawAnswer> call = (ServerCallStreamObserver<RawAnswer>) caller;
+Session session = calls.ofCurrentCall();
+String client = ClientAddress.ofCurrentCall();
+Outlet outlet = Outlets.ofCurrentCall();
+return new ConsumeCall(call, new ConsumeStream(session, homes, call, consumeConfig, sendBudget, client, outlet, loops.ifCurrent()), () -> new QueueStream(session, call, outlet, loops.near(), consumeConfig, client));
     }
 
     private void fetch(FetchRequest request, StreamObserver<RawAnswer> caller) {
@@ -134,7 +128,7 @@ final class BatchCalls {
                             frame.topic(),
                             frame.partition(),
                             PublishStreamMessages.batch(frame, true),
-                            RecordMessages.durability(frame.durability()))
+                            RecordMessages.durability(frame.durability()), frame.due())
                     .thenApply(PublishStreamMessages::toProto);
         });
     }

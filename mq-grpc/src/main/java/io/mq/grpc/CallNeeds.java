@@ -80,7 +80,7 @@ final class CallNeeds {
                 "Seek",
                 "ListConsumerGroups",
                 "DescribeConsumerGroup",
-                "DeleteConsumerGroup");
+                "DeleteConsumerGroup", "AlterConsumerGroup", "ExplainDelivery", "Receive", "Settle", "ListQueuedMessages", "FreeMessages", "SkipMessages", "EditMessage", "Redrive", "CancelScheduled");
     }
 
     private void put(String service, Need need, String... methods) {

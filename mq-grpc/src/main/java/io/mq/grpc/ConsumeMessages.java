@@ -48,7 +48,7 @@ final class ConsumeMessages {
         require(
                 init.getAckMode() == AckMode.LOG || init.getAckMode() == AckMode.ACK_MODE_UNSPECIFIED,
                 "ack_mode",
-                "must be LOG or unset");
+                "must be LOG or unset, or on Consume QUEUE");
         var start = StartPositions.of("start", init.getStart());
         String home = RequestAddress.of(init).home();
         return init.getTopicsList().stream()

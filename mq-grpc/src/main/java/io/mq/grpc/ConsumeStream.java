@@ -29,12 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 /**
- * An open Consume call: a subscription for each topic, which share the call, its credit and what it owns. Sends while
+ * An open Consume call that reads logs: a subscription for each topic, which share the call, its credit and what it owns. Sends while
  * the consumer has credit and its socket takes it, and reads its commits all the while.
  *
  * <p>Safe for use by any thread: requests come on the socket's, batches on those of the subscriptions.
  */
-final class ConsumeStream implements StreamObserver<ConsumeRequest> {
+final class ConsumeStream implements ConsumeCall.Mode {
 
     /** Commits under way and answers that the consumer has not read: beyond this it is read from no further. */
     private static final int ANSWERS_MAX = 1000;
@@ -96,8 +96,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
     synchronized void begin() {
         call.disableAutoRequest();
         call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
-        call.setOnReadyHandler(this::drained);
-        call.setOnCancelHandler(this::cancelled);
+        
         call.setOnCloseHandler(outlet::end);
         Executor loop = socket.orElse(Runnable::run);
         outlet.onAdmitted(() -> loop.execute(this::resume));
@@ -112,7 +111,10 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
-    private synchronized void drained() {
+    /** Leaves the call to another mode, unless it has begun or ended. */
+synchronized boolean tryStandDown() { if (supply != null || hasEnded) { return false; } ended(); return true; }
+
+@Override public synchronized void drained() {
         outlet.ready();
         frameSize.drained();
         large.drained();
@@ -152,7 +154,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
             case COMMIT -> commit(request.getCommit());
             case RELEASE -> release(request.getRelease());
             case READ -> read(request.getRead());
-            case PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+            case SETTLE, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
                 throw invalid("request", "must be one of init, credit, commit, read and release");
         }
     }
@@ -345,7 +347,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
-    private synchronized void cancelled() {
+    @Override public synchronized void cancelled() {
         outlet.end();
         if (!hasEnded) {
             if (!outlet.isReset()) {

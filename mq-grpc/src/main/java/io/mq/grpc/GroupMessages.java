@@ -1,5 +1,9 @@
 package io.mq.grpc;
 
+import io.mq.core.message.GroupRecord;
+import java.util.Optional;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.delivery.MemberDescription;
@@ -19,7 +23,7 @@ final class GroupMessages {
                 .setConsumerGroup(group.group())
                 .setLag(group.lag())
                 .addAllProblems(group.problems())
-                .setAckMode(AckMode.valueOf(group.kind().name()));
+                .setAckMode(AckMode.valueOf(group.kind().name())).setSettings(toProto(group.settings())); group.queues().forEach(queue -> answer.addQueues(BacklogMessages.toProto(queue)));
         group.createdAt().map(Times::toProto).ifPresent(answer::setCreatedAt);
         group.members().forEach(member -> answer.addMembers(toProto(member)));
         group.partitions().forEach(partition -> answer.addPartitions(toProto(partition)));
@@ -55,4 +59,20 @@ final class GroupMessages {
         partition.position().ifPresent(answer::setPosition);
         return answer.build();
     }
+
+static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {
+return new GroupSettings.Change(given(asked.getAckModeValue() != 0, asked.getAckMode()).map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
+given(asked.hasFilter(), asked.getFilter()), Times.optional("lease", asked.hasLease(), asked.getLease()), given(asked.hasPrefetch(), asked.getPrefetch()), given(asked.hasMaxAttempts(), asked.getMaxAttempts()),
+Times.optional("backoff", asked.hasBackoff(), asked.getBackoff()), Times.optional("backoff_max", asked.hasBackoffMax(), asked.getBackoffMax()),
+given(asked.getAfterLastAttemptValue() != 0, asked.getAfterLastAttempt()).map(then -> QueueMessages.constant("after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())), given(asked.hasBrakePercent(), asked.getBrakePercent()));
+}
+
+private static <T> Optional<T> given(boolean isSet, T value) { return isSet ? Optional.of(value) : Optional.empty(); }
+
+static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
+RetryPolicy retries = settings.retries();
+return io.mq.proto.GroupSettings.newBuilder().setAckMode(AckMode.valueOf(settings.kind().name())).setFilter(settings.filter()).setLease(Times.toProto(settings.lease())).setPrefetch(settings.prefetch())
+.setMaxAttempts(retries.maxAttempts()).setBackoff(Times.toProto(retries.backoff())).setBackoffMax(Times.toProto(retries.backoffMax()))
+.setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(retries.afterLastAttempt().name())).setBrakePercent(retries.brakePercent()).build();
+}
 }

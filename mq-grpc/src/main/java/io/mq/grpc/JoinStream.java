@@ -106,7 +106,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
             case RELEASE -> release(request.getRelease());
             case PROGRESS -> progressed(request.getProgress());
             case LARGE_MESSAGE -> leftAfter(request.getLargeMessage());
-            case CREDIT, COMMIT, READ, REQUEST_NOT_SET ->
+            case CREDIT, COMMIT, SETTLE, READ, REQUEST_NOT_SET ->
                 throw ConsumeMessages.invalid(
                         "request",
                         "must be one of init, release, progress and large_message; the others belong to Consume");

@@ -44,7 +44,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
- * The service that applications use, but for the calls that carry batches, {@link BatchCalls}. Calls run on the threads
+ * The service that applications use, but for the calls that carry batches, {@link BatchCalls}, and {@link QueueCalls}. Calls run on the threads
  * that serve the sockets and wait for nothing there; what looks through many topics or groups goes to a thread of its
  * own.
  */
@@ -91,7 +91,8 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) caller;
         Outlet outlet = Outlets.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
-        CompletableFuture<Subscription> opened = new CompletableFuture<>();
+        if (calls.ofCurrentCall().queues().isQueue(request.getConsumerGroup())) { new QueueSubscriber(calls.ofCurrentCall(), call, outlet, loops.near(), timer).begin(request, client); return; }
+CompletableFuture<Subscription> opened = new CompletableFuture<>();
         Session session = calls.ofCurrentCall().lasting(reason -> {
             var whenOpened = opened.thenAccept(subscription -> subscription.endLater(reason));
         });
@@ -144,21 +145,14 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void peek(PeekRequest request, StreamObserver<PeekResponse> caller) {
         Session session = calls.ofCurrentCall();
-        Outlet outlet = Outlets.ofCurrentCall();
-        ServerCallStreamObserver<PeekResponse> call = (ServerCallStreamObserver<PeekResponse>) caller;
-        call.setOnCloseHandler(outlet::end);
-        call.setOnCancelHandler(outlet::end);
-        answers.send(
-                caller,
-                () -> outlet.read(
+        answers.sendLarge(caller,
                         () -> session.peek(
                                         request.getTopic(),
                                         request.getPartition(),
                                         StartPositions.of("from", request.getFrom()),
                                         FetchMessages.messagesMax(request),
                                         FetchMessages.PEEK_BYTES_MAX)
-                                .thenApply(FetchMessages::toProto),
-                        PeekResponse::getSerializedSize));
+                                .thenApply(FetchMessages::toProto));
     }
 
     @Override

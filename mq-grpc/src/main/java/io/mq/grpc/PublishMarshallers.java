@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import com.google.protobuf.Timestamp;
+import io.mq.core.message.Due;
+import com.google.protobuf.Duration;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.mq.batch.BatchParser;
 import io.mq.batch.InvalidBatchException;
@@ -111,11 +114,11 @@ final class PublishMarshallers {
                 in.skip(tag);
             }
         }
-        return new ReceivedFrame("", frameId, partition, batch, durability);
+        return new ReceivedFrame("", frameId, partition, batch, durability, Due.NOW);
     }
 
     private static ReceivedFrame batchRequest(ProtoInput in) throws IOException {
-        String topic = "";
+        String topic = "";Due due = Due.NOW;
         OptionalInt partition = OptionalInt.empty();
         RecordBatch batch = null;
         Durability durability = Durability.DURABILITY_UNSPECIFIED;
@@ -129,11 +132,12 @@ final class PublishMarshallers {
                 batch = BatchParser.parse(in.message());
             } else if (tag == varint(PublishBatchRequest.DURABILITY_FIELD_NUMBER)) {
                 durability = durability(in);
-            } else {
+            } else if (tag == lengthDelimited(PublishBatchRequest.DELIVER_AT_FIELD_NUMBER)) { due = RecordMessages.due(Timestamp.parseFrom(bytes(in))); }
+else if (tag == lengthDelimited(PublishBatchRequest.DELAY_FIELD_NUMBER)) { due = RecordMessages.due(Duration.parseFrom(bytes(in))); } else {
                 in.skip(tag);
             }
         }
-        return new ReceivedFrame(topic, 0, partition, batch, durability);
+        return new ReceivedFrame(topic, 0, partition, batch, durability, due);
     }
 
     private static Durability durability(ProtoInput in) throws IOException {

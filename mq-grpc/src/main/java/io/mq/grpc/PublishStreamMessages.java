@@ -100,7 +100,7 @@ final class PublishStreamMessages {
                 .setBaseOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))
                 .setDurability(RecordMessages.toProto(published.durability()))
-                .setDuplicate(published.isDuplicate())
+                .setDuplicate(published.isDuplicate()).setScheduleId(published.scheduleId().orElse(""))
                 .build();
     }
 }

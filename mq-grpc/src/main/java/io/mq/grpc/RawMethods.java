@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.grpc.stub.ServerCalls;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCallHandler;
@@ -35,7 +36,10 @@ final class RawMethods {
         return this;
     }
 
-    ServerServiceDefinition build() {
+    /** Has another serve a method that keeps its messages. */
+<Q, A> void replace(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) { replaced.put(method.getFullMethodName(), ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler))); }
+
+ServerServiceDefinition build() {
         return each(
                 service,
                 method -> replaced.getOrDefault(method.getMethodDescriptor().getFullMethodName(), method));

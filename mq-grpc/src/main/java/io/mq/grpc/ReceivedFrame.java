@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.message.Due;
 import io.mq.batch.RecordBatch;
 import io.mq.proto.Durability;
 import java.util.OptionalInt;
@@ -11,4 +12,4 @@ import java.util.OptionalInt;
  * @param frameId 0 in a PublishBatch call
  * @param batch null where the request has none
  */
-record ReceivedFrame(String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability) {}
+record ReceivedFrame(String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability, Due due) {}

@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import com.google.protobuf.Timestamp;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Due;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.mq.batch.InvalidBatchException;
@@ -33,18 +36,20 @@ final class RecordMessages {
         return new PublishRequest(
                 request.getTopic(),
                 request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
-                record(request),
-                request.getDlq(),
-                durability(request.getDurability()));
-    }
+                request.hasTtl() ? Expiry.withTtl(record(request), Times.duration("ttl", request.getTtl())) : record(request), request.getDlq(), durability(request.getDurability()),
+switch (request.getDueCase()) { case DELIVER_AT -> due(request.getDeliverAt()); case DELAY -> due(request.getDelay()); case DUE_NOT_SET -> Due.NOW; }); }
+
+static Due due(Timestamp time) { return new Due.At(Times.instant("deliver_at", time)); }
+
+static Due due(com.google.protobuf.Duration delay) { return new Due.After(Times.duration("delay", delay)); }
+
+static List<Header> headers(Map<String, String> given) { List<Header> headers = new ArrayList<>(given.size()); given.forEach((name, value) -> headers.add(new Header(name, value))); return headers; }
 
     private static Record record(io.mq.proto.PublishRequest request) {
-        List<Header> headers = new ArrayList<>(request.getHeadersCount());
-        request.getHeadersMap().forEach((name, value) -> headers.add(new Header(name, value)));
+        
         return new Record(
                 request.hasKey() ? Optional.of(request.getKey().asReadOnlyByteBuffer()) : Optional.empty(),
-                request.getPayload().asReadOnlyByteBuffer(),
-                headers);
+                request.getPayload().asReadOnlyByteBuffer(), headers(request.getHeadersMap()));
     }
 
     static Optional<Durability> durability(io.mq.proto.Durability durability) {
@@ -63,7 +68,7 @@ final class RecordMessages {
 
     static PublishResponse toProto(Published published) {
         return PublishResponse.newBuilder()
-                .setMessageId(published.messageId())
+                .setMessageId(published.messageId()).setScheduleId(published.scheduleId().orElse(""))
                 .setPartition(published.partition().partition())
                 .setOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))
@@ -110,8 +115,7 @@ final class RecordMessages {
         CodedInputStream in = CodedInputStream.newInstance(record);
         try {
             Message.Builder content = Message.newBuilder().mergeFrom(in);
-            in.checkLastTagWas(0);
-            return content;
+            in.checkLastTagWas(0); return content.clearToken();
         } catch (IOException e) {
             // Or the record has fields that are unknown in one, and something else in an answer.
             RecordCodec.requireReadable(record.duplicate());
@@ -119,7 +123,7 @@ final class RecordMessages {
         }
     }
 
-    private static Message.Builder content(Record record) {
+    static Message.Builder content(Record record) {
         Message.Builder content = Message.newBuilder().setPayload(ByteString.copyFrom(record.payload()));
         record.key().ifPresent(key -> content.setKey(ByteString.copyFrom(key)));
         record.headers().forEach(header -> content.putHeaders(header.name(), header.value()));

@@ -17,13 +17,13 @@ import java.util.Set;
  */
 final class Routing extends HandlerRegistry {
 
-    /** Calls that bring messages, or read some without a consumer. */
+    /** Calls about messages that need no member of a group. */
     private static final Set<String> FOR_ANY_NODE = Set.of(
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName());
+            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(), MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(), MessageQueueServiceGrpc.getSettleMethod().getFullMethodName(), MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getFreeMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getSkipMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getEditMessageMethod().getFullMethodName(), MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(), MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
     private final Broker broker;
     private final Leadership leadership;

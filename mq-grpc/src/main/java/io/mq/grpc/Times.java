@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import java.util.Optional;
 import com.google.protobuf.Timestamp;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -50,7 +51,9 @@ final class Times {
         return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
     }
 
-    private static void requireWithin(String field, long seconds, long min, long max, int nanos) {
+    static Optional<Duration> optional(String field, boolean isSet, com.google.protobuf.Duration duration) { return isSet ? Optional.of(duration(field, duration)) : Optional.empty(); }
+
+private static void requireWithin(String field, long seconds, long min, long max, int nanos) {
         if (seconds < min || seconds > max || nanos < 0 || nanos > NANOS_MAX) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,

@@ -62,7 +62,7 @@ class ArchitectureTest {
                                             "batchPublisher",
                                             "reader",
                                             "groups",
-                                            "consumers",
+                                            "consumers", "queues",
                                             "cluster",
                                             "accessEntries")
                                     .contains(call.getName())));

@@ -58,7 +58,7 @@ private long next;
  * @param heldMax of the first message that is ready, as in {@link Granted}
  * @param isDue whether time may have something to change
  */
-public record Outlook(long next, int ready, int blocked, int open, int allowance, int heldMax, boolean isDue) {}
+public record Outlook(long next, int ready, int blocked, int open, int allowance, int heldMax, boolean isDue) { public boolean isBraked() { return allowance < Integer.MAX_VALUE; } }
 
 private Backlog(QueueId id, Slots slots) {
 this.id = id; this.slots = slots; this.order = new KeyOrder(slots); this.job = new RedriveJob(slots);
@@ -120,7 +120,7 @@ private boolean fits(Source source, Purpose purpose) {
 Slot slot = slots.find(source.offset());
 return slot != null && slot.content(id.partition()).equals(source.content()) && switch (purpose) {
 case BURY -> slot.status == Status.UNBURIED;
-case EDIT -> slot.status.isSetAside();
+case EDIT -> slot.status.isEditable();
 case KEEP -> true;
 };
 }

@@ -19,4 +19,7 @@ boolean isDead() { return shown == DeliveryState.DEAD; }
 
 /** Whether it stays so until somebody steps in. */
 public boolean isSetAside() { return this == PARKED || isDead(); }
+
+/** Not before it is buried: the dead letter is to have the original. */
+public boolean isEditable() { return this == PARKED || this == BURIED; }
 }

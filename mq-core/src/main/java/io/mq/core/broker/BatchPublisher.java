@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Due;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Partitioner;
 import io.mq.batch.RecordBatch;
@@ -78,19 +80,22 @@ public final class BatchPublisher {
      * @throws BrokerException where the batch is refused at once; a later refusal fails the future
      */
     public CompletableFuture<Published> publish(
-            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) {
-        return shards.withTopic(topicName, topic -> publish(topic, wanted, batch, durability));
-    }
+            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) { return publish(topicName, wanted, batch, durability, Due.NOW); }
+
+/** The same for a batch that may be due later. */
+public CompletableFuture<Published> publish(String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+if (batch.producerId() != 0 && due != Due.NOW) { throw Bounds.invalid("batch", "must have no producer_id where it is scheduled: sequences belong to a partition's offsets"); }
+return shards.withTopic(topicName, topic -> publish(topic, wanted, batch, durability, due)); }
 
     private CompletableFuture<Published> publish(
-            Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) {
+            Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
         appender.requireAvailable(durability);
         requireSound(topic, batch);
         PartitionId partition = partition(topic, wanted, batch);
         if (batch.producerId() != 0) {
             requireRoomFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
         }
-        return appender.append(topic, partition, batch);
+        return appender.append(topic, partition, batch, due);
     }
 
     private void requireSound(Topic topic, RecordBatch batch) {

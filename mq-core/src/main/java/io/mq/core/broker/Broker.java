@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.error.BrokerException;
+import io.mq.core.queue.Queues;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -33,6 +35,7 @@ public final class Broker implements Closeable {
     private final Reader reader;
     private final Groups groups;
     private final Consumers consumers;
+private final Queues queues;
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
     private final Shredder shredder;
@@ -51,7 +54,7 @@ public final class Broker implements Closeable {
             BatchPublisher batchPublisher,
             Reader reader,
             Groups groups,
-            Consumers consumers,
+            Consumers consumers, Queues queues,
             BrokerStatus status,
             AccessEntries accessEntries,
             Shredder shredder,
@@ -66,7 +69,7 @@ public final class Broker implements Closeable {
         this.batchPublisher = batchPublisher;
         this.reader = reader;
         this.groups = groups;
-        this.consumers = consumers;
+        this.consumers = consumers;this.queues = queues;
         this.status = status;
         this.accessEntries = accessEntries;
         this.shredder = shredder;
@@ -119,7 +122,15 @@ public final class Broker implements Closeable {
         return consumers;
     }
 
-    public BrokerStatus status() {
+    public Queues queues() { return queues; }
+
+/** As far as this node knows. */
+public boolean isQueueGroup(String name) { return shards.state().settings(name).isQueue(); }
+
+/** Whether this node knows a group; another one may have answered already that it is there. */
+public boolean knowsGroup(String name) { return shards.state().hasGroup(name); }
+
+public BrokerStatus status() {
         return status;
     }
 
@@ -193,7 +204,7 @@ public final class Broker implements Closeable {
         status.closing();
         seat.ifPresent(ClusterSeat::drain);
         reader.drain();
-        consumers.drain();
+        consumers.drain();queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
     }
 
     /** Completes when {@link #drain} has told the last subscriber. */

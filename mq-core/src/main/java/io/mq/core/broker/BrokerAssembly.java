@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.mq.core.queue.Queues;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.delivery.AppendWaiters;
@@ -112,12 +114,7 @@ final class BrokerAssembly {
                 new PartitionAssigner(shards, homes),
                 homes,
                 platform.clock());
-        relays.forEach(relay -> relay.connect(shards.state(), subscriptions));
-        if (seat.isPresent()) {
-            seat.get().opened(opened.stream().map(Shard::data).toList());
-        }
-        homes.follow(subscriptions);
-        return assemble(shards, subscriptions, delivery, sequencer, homes);
+        return assemble(shards, relays, subscriptions, delivery, sequencer, homes);
     }
 
     private int shardCount() {
@@ -177,9 +174,7 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(
-            Shards shards,
-            Subscriptions subscriptions,
-            DeliveryContext delivery,
+            Shards shards, List<StateChangeRelay> relays, Subscriptions subscriptions, DeliveryContext delivery,
             GroupSequencer sequencer,
             GroupHomes homes)
             throws IOException {
@@ -207,7 +202,14 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
-        Groups groups = new Groups(shards, subscriptions, delivery, config.limits(), platform.clock(), sequencer);
+        // Groups describe their queues, and queues create their groups; the box breaks the circle.
+AtomicReference<GroupConfigurer> configurer = new AtomicReference<>();
+Queues queues = new Queues(new QueueShards(shards, topics, publisher, appender, homes, new GroupStarter(shards, delivery, sequencer), configurer::get), shards.state(), delivery, config.delivery(), config.queueStateBytesMax(), platform.random());
+Groups groups = new Groups(shards, subscriptions, delivery, config.limits(), platform.clock(), sequencer, queues);
+configurer.set(groups.configurer());
+relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
+if (seat.isPresent()) { seat.get().opened(shards.all().stream().map(Shard::data).toList()); }
+homes.follow(subscriptions);
         Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), damage::found);
         LevelKeeper levels = new LevelKeeper(
                 shards,
@@ -225,8 +227,7 @@ final class BrokerAssembly {
                 registry,
                 levels,
                 seals,
-                subscriptions,
-                diskSpace,
+                subscriptions, queues, diskSpace,
                 figures,
                 scrubber,
                 platform.listener(),
@@ -234,7 +235,7 @@ final class BrokerAssembly {
                 platform.nanoClock());
         upkeep.startOn(threads.upkeep());
         BrokerStatus status = new BrokerStatus(
-                config, directory, shards, subscriptions, diskSpace, figures, damage, scrubber, seals, seat);
+                config, directory, shards, subscriptions, queues, diskSpace, figures, damage, scrubber, seals, seat);
         seat.ifPresent(taken -> taken.serving(status));
         return new Broker(
                 directory,
@@ -254,8 +255,7 @@ final class BrokerAssembly {
                         config.limits(),
                         status::nodeId,
                         platform.clock()),
-                status,
-                new AccessEntries(shards.catalog()),
+                queues, status, new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, seals, keyring),
                 shards.catalog().leadership(),
                 seat.map(ClusterSeat::operations)

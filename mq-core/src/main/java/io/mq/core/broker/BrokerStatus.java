@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.queue.Queues;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterFigures;
 import io.mq.core.delivery.Subscriptions;
@@ -30,6 +31,7 @@ public final class BrokerStatus {
     private final DataDirectory directory;
     private final Shards shards;
     private final Subscriptions subscriptions;
+private final Queues queues;
     private final DiskSpace diskSpace;
     private final Figures figures;
     private final Damage damage;
@@ -49,7 +51,7 @@ public final class BrokerStatus {
             BrokerConfig config,
             DataDirectory directory,
             Shards shards,
-            Subscriptions subscriptions,
+            Subscriptions subscriptions, Queues queues,
             DiskSpace diskSpace,
             Figures figures,
             Damage damage,
@@ -59,7 +61,7 @@ public final class BrokerStatus {
         this.config = config;
         this.directory = directory;
         this.shards = shards;
-        this.subscriptions = subscriptions;
+        this.subscriptions = subscriptions;this.queues = queues;
         this.diskSpace = diskSpace;
         this.figures = figures;
         this.damage = damage;
@@ -86,7 +88,7 @@ public final class BrokerStatus {
             problems.add("the disk is full: %d bytes are free, publishing is refused below %d"
                     .formatted(diskSpace.usableBytes(), config.freeBytesMin()));
         }
-        checkpointProblem(problems);
+        checkpointProblem(problems);problems.addAll(queues.problems());
         damage.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
         if (damages() > 0 && seat.isPresent()) {
             problems.add(DAMAGED_REPLICA);
@@ -188,7 +190,7 @@ public final class BrokerStatus {
 
     /** Open subscriptions. */
     public int subscriptions() {
-        return subscriptions.count();
+        return subscriptions.count() + queues.dispatchers().count();
     }
 
     /** What this node does for consumers. */

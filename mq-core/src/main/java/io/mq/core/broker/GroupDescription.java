@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.queue.QueueFigures;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import java.time.Instant;
@@ -13,14 +15,17 @@ import java.util.OptionalLong;
  * @param partitions of all topics in which it has members or committed offsets
  * @param problems what keeps it from going on, and what helps, for people; empty as a rule
  * @param createdAt when its first member came; empty for a group that has nothing but offsets
+ * @param queues of a queue group, one for each of its topics
  */
 public record GroupDescription(
         String group,
         List<MemberDescription> members,
         List<GroupPartition> partitions,
         List<String> problems,
-        GroupRecord.Kind kind,
-        Optional<Instant> createdAt) {
+        GroupSettings settings, Optional<Instant> createdAt, List<QueueFigures> queues) {
+
+public GroupRecord.Kind kind() { return settings.kind(); }
+
 
     /**
      * A group's progress in one partition.

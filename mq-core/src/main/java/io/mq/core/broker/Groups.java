@@ -1,5 +1,9 @@
 package io.mq.core.broker;
 
+import io.mq.core.queue.QueueFigures;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.Queues;
+import io.mq.core.message.QueueId;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -47,6 +51,8 @@ public final class Groups {
     private final InstantSource clock;
     private final GroupSequencer sequencer;
     private final Seeker seeker;
+private final Queues queues;
+private final GroupConfigurer configurer;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     Groups(
@@ -55,25 +61,30 @@ public final class Groups {
             DeliveryContext delivery,
             Limits limits,
             InstantSource clock,
-            GroupSequencer sequencer) {
+            GroupSequencer sequencer, Queues queues) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
         this.limits = limits;
         this.clock = clock;
         this.sequencer = sequencer;
-        this.seeker = new Seeker(shards, delivery, clock, sequencer);
+        this.seeker = new Seeker(shards, delivery, clock, sequencer);this.queues = queues; this.configurer = new GroupConfigurer(shards, this, subscriptions, clock); }
+
+public GroupConfigurer configurer() { return configurer;
     }
 
     /**
      * Commits the next offset that a group will read; one behind the committed offset changes nothing, and one that was
-     * delivered before a seek is refused.
+     * delivered before a seek is refused. In a queue group, it acknowledges the one message before the offset.
      *
      * @throws BrokerException where the request is refused at once; a later refusal fails the future
      */
     public CompletableFuture<Committed> commit(
             String group, String topicName, int partition, long offset, String metadata) {
-        Supplier<CompletableFuture<Committed>> attempt = () -> commit(
+        if (state.settings(group).isQueue()) {
+return shards.withTopic(topicName, topic -> queues.commit(topic, new QueueId(group, Catalog.require(topic, partition)), offset)).thenApply(done -> new Committed(offset));
+}
+Supplier<CompletableFuture<Committed>> attempt = () -> commit(
                 group,
                 topicName,
                 partition,
@@ -187,15 +198,15 @@ public final class Groups {
     private boolean forgetIdle(Set<String> groups, int count) {
         Set<String> live = subscriptions.groupsWithMembers();
         List<String> idle = groups.stream()
-                .filter(group -> !live.contains(group) && !hasCommitted(group))
+                .filter(group -> !live.contains(group) && !hasSomethingToKeep(group))
                 .limit(count)
                 .toList();
         idle.forEach(this::forgetIfIdle);
         return idle.size() == count;
     }
 
-    private boolean hasCommitted(String group) {
-        return state.offsets(group).anyMatch(GroupOffset::isCommitted);
+    private boolean hasSomethingToKeep(String group) {
+        return state.offsets(group).anyMatch(GroupOffset::isCommitted) || !state.settings(group).equals(GroupSettings.DEFAULTS);
     }
 
     private void forgetIfIdle(String group) {
@@ -204,7 +215,7 @@ public final class Groups {
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()
-                        .thenCompose(passed -> hasCommitted(group) || subscriptions.hasMembers(group)
+                        .thenCompose(passed -> hasSomethingToKeep(group) || subscriptions.hasMembers(group)
                                 ? CompletableFuture.completedFuture(false)
                                 : deleteEverywhere(group)));
     }
@@ -241,13 +252,12 @@ public final class Groups {
 
     /** @throws BrokerException {@link Reason#GROUP_NOT_FOUND} */
     public GroupDescription describe(String group) {
-        List<MemberDescription> members = subscriptions.members(group);
+        List<MemberDescription> members = members(group);
         Set<String> topics = new TreeSet<>();
         members.forEach(member -> topics.add(member.topic()));
-        state.offsets(group)
-                .flatMap(offset -> state.topic(offset.partition().topicId()).stream())
+        state.topicsOf(group)
                 .forEach(topic -> topics.add(topic.name()));
-        if (members.isEmpty() && topics.isEmpty()) {
+        if (topics.isEmpty() && !state.hasGroup(group)) {
             throw notFound(group);
         }
         List<GroupPartition> partitions = new ArrayList<>();
@@ -255,14 +265,12 @@ public final class Groups {
             state.topic(topic).ifPresent(t -> describe(group, t, members, partitions));
         }
         Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
-        return new GroupDescription(
-                group,
-                members,
-                partitions,
-                stuckReaders.problems(group, partitions),
-                record.map(GroupRecord::kind).orElse(GroupRecord.Kind.LOG),
-                record.map(GroupRecord::createdAt));
-    }
+        List<QueueFigures> figures = queues.figures(group);
+List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
+figures.forEach(queue -> problems.addAll(queue.pauses()));
+return new GroupDescription(group, members, partitions, problems, state.settings(group), record.map(GroupRecord::createdAt), figures); }
+
+private List<MemberDescription> members(String group) { return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group); }
 
     private void describe(
             String group, Topic topic, List<MemberDescription> members, List<GroupPartition> descriptions) {
@@ -290,7 +298,7 @@ public final class Groups {
                 committed.map(GroupOffset::metadata).orElse(""),
                 committed.filter(GroupOffset::isCommitted).map(GroupOffset::committedAt),
                 end,
-                Math.max(0, end - next),
+                queues.unsettled(group, topic, partition).orElse(Math.max(0, end - next)),
                 owner.map(MemberDescription::consumerId),
                 owner.map(o -> OptionalLong.of(o.positions().get(partition))).orElse(OptionalLong.empty()));
     }
@@ -330,13 +338,10 @@ public final class Groups {
                 });
     }
 
-    private void requireDeletable(String group) {
-        if (subscriptions.hasMembers(group)) {
-            throw BrokerException.of(
-                    Reason.GROUP_HAS_MEMBERS,
-                    "consumer group '%s' has members; end their subscriptions first".formatted(group),
-                    Map.of("consumer_group", group));
-        }
+    static BrokerException hasMembers(String group) {
+return BrokerException.of(Reason.GROUP_HAS_MEMBERS, "consumer group '%s' has members; end their subscriptions first".formatted(group), Map.of("consumer_group", group)); }
+
+private void requireDeletable(String group) { if (subscriptions.hasMembers(group) || !queues.dispatchers().members(group).isEmpty()) { throw hasMembers(group); }
         if (!state.hasGroup(group)) {
             throw notFound(group);
         }

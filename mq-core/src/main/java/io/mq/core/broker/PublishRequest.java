@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.message.Due;
 import io.mq.batch.Record;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -12,4 +13,6 @@ import java.util.OptionalInt;
  * @param durability the least that the answer may promise; empty for the strongest that there is
  */
 public record PublishRequest(
-        String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability) {}
+        String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability, Due due) {
+
+public PublishRequest(String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability) { this(topic, partition, record, isDeadLetter, durability, Due.NOW); } }

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import java.util.Optional;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import java.time.Instant;
@@ -12,6 +13,7 @@ import java.time.Instant;
  * @param appendTime when it was taken, this time
  * @param durability what it survives
  * @param isDuplicate whether its producer had sent it before, and it was stored then
+ * @param scheduleId of the first message, where they are not due yet
  */
 public record Published(
         String topic,
@@ -19,9 +21,13 @@ public record Published(
         long offset,
         Instant appendTime,
         Durability durability,
-        boolean isDuplicate) {
+        boolean isDuplicate, Optional<String> scheduleId) {
+/** Of a message that is not due yet. */
+public static final long NO_OFFSET = -1;
+
+/** Empty for a message that is not due yet. */
 
     public String messageId() {
-        return MessageId.of(partition, offset);
+        return scheduleId.isPresent() ? "" : MessageId.of(partition, offset);
     }
 }

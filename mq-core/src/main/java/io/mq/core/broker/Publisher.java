@@ -1,5 +1,10 @@
 package io.mq.core.broker;
 
+import io.mq.core.message.Due;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.message.ScheduleId;
+import java.util.Optional;
+import io.mq.core.message.Place;
 import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
@@ -50,12 +55,23 @@ public final class Publisher {
         requireWithinLimits(topic, request.record());
         if (request.isDeadLetter()) {
             return topics.createDeadLetterTopic(topic)
-                    .thenCompose(dlq -> append(dlq, OptionalInt.empty(), request.record()));
+                    .thenCompose(dlq -> append(dlq, OptionalInt.of(0), request.record(), request.due()));
         }
-        return append(topic, request.partition(), request.record());
+        return append(topic, request.partition(), request.record(), request.due());
     }
 
-    private void requireWithinLimits(Topic topic, Record record) {
+    /** Takes back a message that is not due yet; fails with {@link Reason#MESSAGE_NOT_FOUND} where it does not wait. */
+public CompletableFuture<Void> cancel(String topicName, String scheduleId) {
+Place place = ScheduleId.parse(scheduleId);
+PartitionId partition = place.log().main();
+return shards.withTopic(topicName, topic -> partition.topicId() == topic.id() && partition.partition() < topic.partitions()
+? shards.of(topic, partition.partition()).journal().submit(new UnscheduleCommand(partition, List.of(place), Optional.empty(), List.of())) : CompletableFuture.completedFuture(false))
+.thenAccept(wasWaiting -> { if (!wasWaiting) {
+throw BrokerException.of(Reason.MESSAGE_NOT_FOUND, "no message %s waits for topic '%s': it has joined the topic, or was cancelled before".formatted(scheduleId, topicName));
+} });
+}
+
+void requireWithinLimits(Topic topic, Record record) {
         int messageBytesMax = limits.messageBytesMax(topic);
         require(
                 record.sizeInBytes() <= messageBytesMax,
@@ -105,10 +121,10 @@ public final class Publisher {
         }
     }
 
-    private CompletableFuture<Published> append(Topic topic, OptionalInt wanted, Record record) {
+    private CompletableFuture<Published> append(Topic topic, OptionalInt wanted, Record record, Due due) {
         PartitionId partition = wanted.isPresent()
                 ? Catalog.require(topic, wanted.getAsInt())
                 : topic.partition(partitioner.choose(record.key(), topic.partitions()));
-        return appender.append(topic, partition, RecordBatch.of(List.of(record)));
+        return appender.append(topic, partition, RecordBatch.of(List.of(record)), due);
     }
 }

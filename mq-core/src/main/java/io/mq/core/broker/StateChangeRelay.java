@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.queue.Dispatchers;
+import io.mq.core.message.QueueId;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
@@ -26,6 +28,7 @@ final class StateChangeRelay implements StateListener {
     private volatile StateView state;
 
     private volatile Subscriptions subscriptions;
+private volatile Dispatchers dispatchers;
 
     /** @param isCatalog whether it is the shard that has the catalog */
     StateChangeRelay(boolean isCatalog, Figures figures, Keyring keyring, Executor upkeep) {
@@ -36,14 +39,16 @@ final class StateChangeRelay implements StateListener {
     }
 
     /** To be called once all shards are there, and before anything happens to one of them. */
-    void connect(StateView all, Subscriptions readers) {
+    void connect(StateView all, Subscriptions readers, Dispatchers ofQueues) { dispatchers = ofQueues;
         state = all;
         subscriptions = readers;
     }
 
     @Override
     public void advanced(PartitionId partition, long end) {
-        subscriptions.advanced(partition);
+        subscriptions.advanced(partition);dispatchers.advanced(partition); }
+
+@Override public void queueChanged(QueueId queue) { dispatchers.changed(queue);
     }
 
     @Override
@@ -53,7 +58,7 @@ final class StateChangeRelay implements StateListener {
 
     @Override
     public void topicDeleted(Topic topic) {
-        subscriptions.topicDeleted(topic);
+        subscriptions.topicDeleted(topic);dispatchers.topicDeleted(topic);
         forget(topic);
     }
 

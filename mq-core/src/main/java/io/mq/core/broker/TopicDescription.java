@@ -3,8 +3,12 @@ package io.mq.core.broker;
 import io.mq.core.message.Topic;
 import java.util.List;
 
-/** A topic and what is in it now. */
-public record TopicDescription(Topic topic, List<PartitionDescription> partitions) {
+/**
+ * A topic and what is in it now.
+ *
+ * @param scheduled messages that are not due yet
+ */
+public record TopicDescription(Topic topic, List<PartitionDescription> partitions, long scheduled) {
 
     /**
      * One partition.

@@ -1,5 +1,8 @@
 package io.mq.core.broker;
 
+import io.mq.core.state.Timetable;
+import io.mq.core.command.MirrorTopicCommand;
+import java.util.stream.IntStream;
 import io.mq.core.broker.TopicDescription.PartitionDescription;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.CreateTopicCommand;
@@ -76,7 +79,13 @@ public final class Topics {
                 : create(name, 1, TopicConfig.DEFAULTS).thenApply(Created::topic);
     }
 
-    /**
+    /** The same with a partition for each of the topic's. No limit counts here: a dead letter must have somewhere to go. */
+CompletableFuture<Topic> mirror(Topic origin) {
+return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX).filter(present -> present.mirroring(origin).equals(present)).map(CompletableFuture::completedFuture)
+.orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis())).thenCompose(mirror -> spread.put(mirror).thenApply(told -> mirror)));
+}
+
+/**
      * Changes a topic.
      *
      * @param partitions the new number, at least the present one; 0 leaves it
@@ -121,7 +130,8 @@ public final class Topics {
             log.ifPresent(
                     l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
         }
-        return new TopicDescription(topic, partitions);
+        long scheduled = IntStream.range(0, topic.partitions()).boxed().flatMap(partition -> state.timetables(topic, partition).stream()).mapToLong(Timetable::waiting).sum();
+return new TopicDescription(topic, partitions, scheduled);
     }
 
     private void requireRoomFor(int newTopics, int topicPartitions, int newPartitions) {

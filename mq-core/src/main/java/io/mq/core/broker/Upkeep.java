@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.queue.Queues;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.config.Configuration;
@@ -36,7 +37,10 @@ public final class Upkeep {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** Producers forgotten by one command: it is to stay small beside the messages of a round. */
+    /** Delays, leases and waits end so much late at the most. */
+private static final Duration QUEUE_TICK = Duration.ofMillis(100);
+
+/** Producers forgotten by one command: it is to stay small beside the messages of a round. */
     private static final int EXPIRED_MAX = 1000;
 
     /**
@@ -77,6 +81,7 @@ public final class Upkeep {
     private final LevelKeeper levels;
     private final SealKeeper seals;
     private final Subscriptions subscriptions;
+private final Queues queues;
     private final DiskSpace diskSpace;
     private final Figures figures;
     private final Scrubber scrubber;
@@ -99,7 +104,7 @@ public final class Upkeep {
             GroupRegistry registry,
             LevelKeeper levels,
             SealKeeper seals,
-            Subscriptions subscriptions,
+            Subscriptions subscriptions, Queues queues,
             DiskSpace diskSpace,
             Figures figures,
             Scrubber scrubber,
@@ -112,7 +117,7 @@ public final class Upkeep {
         this.registry = registry;
         this.levels = levels;
         this.seals = seals;
-        this.subscriptions = subscriptions;
+        this.subscriptions = subscriptions;this.queues = queues;
         this.diskSpace = diskSpace;
         this.figures = figures;
         this.scrubber = scrubber;
@@ -140,7 +145,9 @@ public final class Upkeep {
             // Homes change with the feature level, too.
             repeat(scheduler, "look for readers of other nodes", SECOND, subscriptions::endElsewhere);
         }
-        repeat(scheduler, "retention", schedule.retentionInterval, this::enforceRetention);
+        repeat(scheduler, "retention", schedule.retentionInterval, new RetentionKeeper(shards, schedule, queues.keeper(), clock)::enforce);
+repeat(scheduler, "upkeep of queues", QUEUE_TICK, queues.keeper()::step);
+repeat(scheduler, "look at queues' consumers", QUEUE_TICK, queues.dispatchers()::review);
         repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
         repeat(scheduler, "sweep of groups", MINUTE, registry::sweep);
         repeat(scheduler, "look at the feature level", SECOND, levels::step);
@@ -182,53 +189,6 @@ public final class Upkeep {
             if (data.checkpoint()) {
                 listener.checkpointed(nanoClock.getAsLong() - start);
             }
-        }
-    }
-
-    /** Journals how much of each log may go; the files follow with the next checkpoint. */
-    void enforceRetention() {
-        for (Shard shard : shards.all()) {
-            if (shard.leadership().isLeading()) {
-                enforceRetention(shard);
-            }
-        }
-    }
-
-    private void enforceRetention(Shard shard) {
-        Instant now = clock.instant();
-        for (Topic topic : shard.state().catalog().topics()) {
-            Duration age = topic.config().retention().orElse(schedule.retention);
-            long bytes = topic.config().retentionBytes().orElse(schedule.retentionBytes);
-            for (int i = 0; i < topic.partitions(); i++) {
-                try {
-                    enforceRetention(shard, topic.partition(i), age, bytes, now);
-                } catch (IOException e) {
-                    LOG.log(
-                            Level.WARNING,
-                            "Retention of topic ''{0}'', partition {1}, put off: {2}",
-                            topic.name(),
-                            i,
-                            e);
-                }
-            }
-        }
-    }
-
-    private void enforceRetention(Shard shard, PartitionId partition, Duration age, long bytes, Instant now)
-            throws IOException {
-        Optional<SegmentLog> log = shard.state().logs().find(partition);
-        if (log.isEmpty()) {
-            return;
-        }
-        long newStart = Retention.newStart(log.get(), age, bytes, now);
-        if (newStart > log.get().start()) {
-            shard.journal()
-                    .submit(new AdvanceLogStartCommand(partition, newStart))
-                    .thenRun(shard.data().checkpointer()::want)
-                    .exceptionally(e -> {
-                        LOG.log(Level.DEBUG, "Retention of {0} put off: {1}", partition, e);
-                        return null;
-                    });
         }
     }
 

@@ -2,7 +2,7 @@ package io.mq.core.config;
 
 import java.time.Duration;
 
-/** How consumers are served: {@code mq.delivery.…}. */
+/** How consumers are served: {@code mq.delivery.…} and {@code mq.queues.…}. */
 public final class DeliverySettings {
 
     static final SettingGroup GROUP = new SettingGroup("Delivery");
@@ -31,5 +31,7 @@ public final class DeliverySettings {
             SettingGroup.GIB,
             "How much of the newest messages is kept in memory for consumers that are at the end.");
 
-    private DeliverySettings() {}
+    public static final Setting<Long> QUEUE_STATE_BYTES_MAX = GROUP.bytes("mq.queues.state-bytes-max", "40MiB", 64 * SettingGroup.KIB, 64 * SettingGroup.GIB, "How much of the heap the unsettled and dead messages of all queue groups may take.");
+
+private DeliverySettings() {}
 }

@@ -38,6 +38,8 @@ public boolean isQueue() { return kind == GroupRecord.Kind.QUEUE; }
 
 public GroupSettings asQueue() { return new GroupSettings(GroupRecord.Kind.QUEUE, filter, lease, prefetch, retries); }
 
+public GroupSettings withFilter(String other) { return new GroupSettings(kind, other, lease, prefetch, retries); }
+
 public GroupSettings with(Change change) {
 return new GroupSettings(change.kind.orElse(kind), change.filter.orElse(filter), change.lease.orElse(lease), change.prefetch.orElse(prefetch),
 new RetryPolicy(change.maxAttempts.orElse(retries.maxAttempts()), change.backoff.orElse(retries.backoff()), change.backoffMax.orElse(retries.backoffMax()),

@@ -1,2 +1,2 @@
-/** Queue groups as callers have them: hands out leased messages, takes verdicts, buries, redrives and explains. */
+/** Work with single messages: leases them to queue groups, settles, buries, redrives and explains them, and has scheduled ones join their topics. */
 package io.mq.core.queue;

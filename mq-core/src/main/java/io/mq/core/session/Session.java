@@ -1,5 +1,6 @@
 package io.mq.core.session;
 
+import io.mq.core.message.Due;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
@@ -118,7 +119,9 @@ public final class Session {
         return sessions.administration(grant, trail);
     }
 
-    // --- topics ---
+    public QueueSession queues() { return new QueueSession(this, broker); }
+
+// --- topics ---
 
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
         grant.require(Operation.CREATE, Kind.TOPIC, name);
@@ -204,7 +207,7 @@ public final class Session {
         }
     }
 
-    private void requireRoomToConsume() {
+    void requireRoomToConsume() {
         if (account != null) {
             account.consumed().requireRoom(grant.quota());
         }
@@ -242,11 +245,12 @@ public final class Session {
 
     /** Does not mind the caller's quota: see {@link #requireRoomToPublish} and {@link #publishPauseNanos}. */
     public CompletableFuture<Published> publishBatch(
-            String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability) {
+            String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
         published(batch.count(), batch.sizeInBytes());
-        return broker.batchPublisher().publish(topic, partition, batch, durability);
-    }
+        return broker.batchPublisher().publish(topic, partition, batch, durability, due); }
+
+public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) { grant.require(Operation.PUBLISH, Kind.TOPIC, topic); return broker.publisher().cancel(topic, scheduleId); }
 
     // --- messages out ---
 

@@ -15,17 +15,11 @@ final class PlacementRows extends StateTable<Integer, Placement> {
 
     @Override
     void write(DataOutput out, Integer topicId, Placement placement) throws IOException {
-        byte[] bytes = placement.toBytes();
-        out.writeInt(topicId);
-        out.writeInt(bytes.length);
-        out.write(bytes);
+        out.writeInt(topicId); writeBytes(out, placement.toBytes());
     }
 
     @Override
     Map.Entry<Integer, Placement> read(DataInput in, int version) throws IOException {
-        int topicId = in.readInt();
-        byte[] bytes = new byte[in.readInt()];
-        in.readFully(bytes);
-        return Map.entry(topicId, Placement.fromBytes(bytes));
+        return Map.entry(in.readInt(), Placement.fromBytes(readBytes(in)));
     }
 }

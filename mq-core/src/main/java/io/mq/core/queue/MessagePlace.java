@@ -1,0 +1,5 @@
+package io.mq.core.queue;
+
+
+/** Names a message of a topic. */
+public record MessagePlace(int partition, long offset) {}

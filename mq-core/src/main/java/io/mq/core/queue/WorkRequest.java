@@ -1,0 +1,29 @@
+package io.mq.core.queue;
+
+import java.time.Duration;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
+import java.util.Optional;
+
+/**
+ * Who wants messages of a queue group, and on which terms.
+ *
+ * @param consumerId empty for a consumer that goes by its address
+ * @param client where it is connected from, for people
+ * @param start where a group begins that is new to the topic
+ * @param lease empty for the group's
+ * @param takesKeyRuns whether it may be sent several messages of one key together
+ */
+public record WorkRequest(String topic, String group, String consumerId, String client, StartPosition start, Optional<Duration> lease, boolean takesKeyRuns) {
+public WorkRequest {
+Names.requireValid("consumer_group", group, Names.CHARS_MAX);
+if (!consumerId.isEmpty()) { Names.requireValid("consumer_id", consumerId, Names.CHARS_MAX); }
+lease = lease.map(asked -> GroupSettings.requireLease("lease", asked));
+}
+
+/** Of a single call. */
+public WorkRequest(String topic, String group, String consumerId, String client, Optional<Duration> lease) { this(topic, group, consumerId, client, StartPosition.EARLIEST, lease, false); }
+
+String name() { return consumerId.isEmpty() ? client : consumerId; }
+}

@@ -1,2 +1,0 @@
-/** Has scheduled messages join their topics when they are due. */
-package io.mq.core.schedule;
