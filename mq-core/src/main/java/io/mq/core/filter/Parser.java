@@ -1,0 +1,337 @@
+package io.mq.core.filter;
+
+import io.mq.core.filter.Tokens.Kind;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+
+/**
+ * Turns a filter into an expression, and refuses operands that can never fit their operator.
+ *
+ * <pre>
+ * or        = and {OR and}
+ * and       = not {AND not}
+ * not       = NOT not | predicate
+ * predicate = sum [comparator sum | IS [NOT] NULL | [NOT] (BETWEEN sum AND sum | IN list | LIKE text [ESCAPE text])]
+ * sum       = product {(+ | -) product}
+ * product   = signed {(* | /) signed}
+ * signed    = (+ | -) signed | literal | name | ( or )
+ * </pre>
+ *
+ * Filters are stored as text: what this class has accepted once it has to accept for good.
+ */
+final class Parser {
+
+    /** More than people write, and little of a thread's stack. Chains of operators are loops and do not count. */
+    private static final int DEPTH_MAX = 32;
+
+    private static final Map<String, IntPredicate> ORDERS = Map.of(
+            "<", order -> order < 0, "<=", order -> order <= 0, ">", order -> order > 0, ">=", order -> order >= 0);
+
+    private enum Type {
+        CONDITION("a condition"),
+        NUMBER("a number"),
+        TEXT("text"),
+        /** A header or the key, which may read as any of the others. */
+        ANY("a name");
+
+        private final String words;
+
+        Type(String words) {
+            this.words = words;
+        }
+    }
+
+    private record Term(Type type, int place, Expression value) {}
+
+    private final Tokens tokens;
+    private int depth;
+
+    /** Whether something was subtracted: {@code content-type} reads as that. */
+    private boolean subtracted;
+
+    Parser(String text) {
+        tokens = new Tokens(text);
+    }
+
+    Expression parse() {
+        Term whole = or();
+        if (tokens.kind() != Kind.END) {
+            throw tokens.refusal(tokens.place(), "expected an operator such as AND or OR, or the end");
+        }
+        return require(Type.CONDITION, whole);
+    }
+
+    private Term or() {
+        return junction("OR", () -> junction("AND", this::not));
+    }
+
+    private Term junction(String operator, Supplier<Term> operand) {
+        Term first = operand.get();
+        if (!tokens.isAt(operator)) {
+            return first;
+        }
+        List<Expression> parts = new ArrayList<>(List.of(require(Type.CONDITION, first)));
+        while (tokens.tryTake(operator)) {
+            parts.add(require(Type.CONDITION, operand.get()));
+        }
+        return new Term(Type.CONDITION, first.place(), decidedBy(operator.equals("OR"), parts));
+    }
+
+    /** OR is decided by one part that is true, AND by one that is false, whatever else is unknown. */
+    private static Expression decidedBy(boolean decisive, List<Expression> parts) {
+        return message -> {
+            Boolean result = !decisive;
+            for (Expression part : parts) {
+                Boolean truth = Values.truth(part.of(message));
+                if (truth == null) {
+                    result = null;
+                } else if (truth == decisive) {
+                    return truth;
+                }
+            }
+            return result;
+        };
+    }
+
+    private Term not() {
+        int place = tokens.place();
+        if (tokens.tryTake("NOT")) {
+            return new Term(Type.CONDITION, place, negatedIf(true, require(Type.CONDITION, nested(this::not))));
+        }
+        Term left = sum();
+        Expression predicate = predicateOf(left);
+        return predicate == null ? left : new Term(Type.CONDITION, place, predicate);
+    }
+
+    private static Expression negatedIf(boolean negated, Expression condition) {
+        return negated ? message -> Values.not(condition.of(message)) : condition;
+    }
+
+    /** Null where none follows. */
+    private Expression predicateOf(Term left) {
+        if (tokens.isAt("=") || tokens.isAt("<>") || tokens.isAt("!=")) {
+            return equality(left, tokens.take().equals("="), sum());
+        }
+        if (ORDERS.keySet().stream().anyMatch(tokens::isAt)) {
+            return order(left, tokens.take(), sum());
+        }
+        if (tokens.tryTake("IS")) {
+            boolean present = tokens.tryTake("NOT");
+            tokens.expect("NULL");
+            // Else `trace-id IS NULL` would be true of every message.
+            if (left.value() instanceof Calculation) {
+                require(Type.ANY, left);
+            }
+            return message -> (left.value().of(message) != null) == present;
+        }
+        boolean negated = tokens.tryTake("NOT");
+        if (tokens.tryTake("BETWEEN")) {
+            Expression low = order(left, negated ? "<" : ">=", sum());
+            tokens.expect("AND");
+            return decidedBy(negated, List.of(low, order(left, negated ? ">" : "<=", sum())));
+        }
+        if (tokens.tryTake("IN")) {
+            return negatedIf(negated, in(left));
+        }
+        if (tokens.tryTake("LIKE")) {
+            return negatedIf(negated, like(require(Type.TEXT, left)));
+        }
+        if (negated) {
+            throw tokens.refusal(tokens.place(), "expected BETWEEN, IN or LIKE");
+        }
+        return null;
+    }
+
+    private Expression equality(Term left, boolean wanted, Term right) {
+        Expression other = left.type() == Type.ANY ? right.value() : require(left.type(), right);
+        return message -> Values.equal(left.value().of(message), other.of(message), wanted);
+    }
+
+    private Expression order(Term left, String operator, Term right) {
+        Expression a = require(Type.NUMBER, left);
+        Expression b = require(Type.NUMBER, right);
+        IntPredicate wanted = ORDERS.get(operator);
+        return message -> Values.ordered(a.of(message), b.of(message), wanted);
+    }
+
+    private Expression in(Term left) {
+        tokens.expect("(");
+        Expression listed = tokens.kind() == Kind.TEXT ? inTexts(require(Type.TEXT, left)) : inNumbers(left);
+        tokens.expect(")");
+        return listed;
+    }
+
+    private Expression inTexts(Expression value) {
+        Set<String> texts = new HashSet<>();
+        do {
+            texts.add(text());
+        } while (tokens.tryTake(","));
+        return message -> value.of(message) instanceof String text ? texts.contains(text) : null;
+    }
+
+    private Expression inNumbers(Term left) {
+        List<Number> numbers = new ArrayList<>();
+        do {
+            numbers.add(number(tokens.tryTake("-") ? "-" : ""));
+        } while (tokens.tryTake(","));
+        Expression operand = require(Type.NUMBER, left);
+        return message -> {
+            Object value = operand.of(message);
+            Number found = Values.number(value);
+            return value == null ? null : found != null && numbers.stream().anyMatch(n -> Values.equal(found, n, true));
+        };
+    }
+
+    private Expression like(Expression value) {
+        int place = tokens.place();
+        try {
+            LikePattern pattern = new LikePattern(text(), tokens.tryTake("ESCAPE") ? escape() : LikePattern.NO_ESCAPE);
+            return message -> value.of(message) instanceof String text ? pattern.matches(text) : null;
+        } catch (IllegalArgumentException e) {
+            throw tokens.refusal(place, e.getMessage());
+        }
+    }
+
+    private int escape() {
+        int place = tokens.place();
+        int[] characters = text().codePoints().toArray();
+        if (characters.length != 1) {
+            throw tokens.refusal(place, "expected one character after ESCAPE");
+        }
+        return characters[0];
+    }
+
+    private Term sum() {
+        return chain("+", "-", () -> chain("*", "/", this::signed));
+    }
+
+    private Term chain(String operator, String inverse, Supplier<Term> operand) {
+        Term first = operand.get();
+        StringBuilder operators = new StringBuilder();
+        List<Expression> operands = new ArrayList<>();
+        while (tokens.isAt(operator) || tokens.isAt(inverse)) {
+            subtracted |= tokens.isAt("-");
+            operators.append(tokens.take());
+            operands.add(require(Type.NUMBER, operand.get()));
+        }
+        if (operands.isEmpty()) {
+            return first;
+        }
+        return new Term(Type.NUMBER, first.place(), new Calculation(require(Type.NUMBER, first), operators.toString(), operands));
+    }
+
+    private record Calculation(Expression first, String operators, List<Expression> operands) implements Expression {
+
+        @Override
+        public Object of(Candidate message) {
+            Object result = first.of(message);
+            for (int i = 0; i < operands.size(); i++) {
+                result = Values.calculate(result, operators.charAt(i), operands.get(i).of(message));
+            }
+            return result;
+        }
+    }
+
+    private Term signed() {
+        int place = tokens.place();
+        if (!tokens.isAt("+") && !tokens.isAt("-")) {
+            return operand(place);
+        }
+        String sign = tokens.take();
+        if (tokens.kind() == Kind.NUMBER) {
+            return constant(Type.NUMBER, place, number(sign));
+        }
+        Expression operand = require(Type.NUMBER, nested(this::signed));
+        return new Term(Type.NUMBER, place, new Calculation(message -> 0L, sign, List.of(operand)));
+    }
+
+    private Term operand(int place) {
+        if (tokens.tryTake("(")) {
+            Term inner = nested(this::or);
+            tokens.expect(")");
+            return inner;
+        }
+        if (tokens.isAt("TRUE") || tokens.isAt("FALSE")) {
+            return constant(Type.CONDITION, place, Boolean.valueOf(tokens.take()));
+        }
+        return switch (tokens.kind()) {
+            case TEXT -> constant(Type.TEXT, place, text());
+            case NUMBER -> constant(Type.NUMBER, place, number(""));
+            case NAME -> named(tokens.take(), place);
+            case QUOTED_NAME -> header(tokens.take(), place);
+            case SYMBOL, END -> throw tokens.refusal(place, tokens.isAt("NULL")
+                    ? "nothing compares with NULL; write IS NULL or IS NOT NULL"
+                    : "expected a name, a number or text in single quotes");
+        };
+    }
+
+    private static Term named(String name, int place) {
+        return switch (name) {
+            case "key", "JMSXGroupID" -> new Term(Type.ANY, place, Candidate::key);
+            case "attempt", "JMSXDeliveryCount" -> new Term(Type.NUMBER, place, Candidate::attempt);
+            case "timestamp", "JMSTimestamp" -> new Term(Type.NUMBER, place, Candidate::appendTimeMillis);
+            case "JMSDeliveryMode" -> constant(Type.TEXT, place, "PERSISTENT");
+            case "JMSPriority" -> new Term(Type.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
+            default -> header(name, place);
+        };
+    }
+
+    private static Term header(String name, int place) {
+        return new Term(Type.ANY, place, message -> message.header(name));
+    }
+
+    private static Term constant(Type type, int place, Object value) {
+        return new Term(type, place, message -> value);
+    }
+
+    private String text() {
+        if (tokens.kind() != Kind.TEXT) {
+            throw tokens.refusal(tokens.place(), "expected text in single quotes");
+        }
+        return tokens.take();
+    }
+
+    /** A literal as Java writes it. */
+    private Number number(String sign) {
+        int place = tokens.place();
+        if (tokens.kind() != Kind.NUMBER) {
+            throw tokens.refusal(place, "expected a list of numbers, or one of texts in single quotes");
+        }
+        String literal = tokens.take().toLowerCase(Locale.ROOT).replaceAll("(?<=\\p{XDigit})_++(?=\\p{XDigit})", "");
+        try {
+            if (literal.matches("(\\d+|0x\\p{XDigit}+)l?")) {
+                return Long.decode(sign + literal.replace("l", ""));
+            }
+            if (literal.matches("0b[01]+l?")) {
+                return Long.valueOf(sign + literal.substring(2).replace("l", ""), 2);
+            }
+            return Double.valueOf(sign + literal);
+        } catch (NumberFormatException e) {
+            throw tokens.refusal(place, "expected a number of 64 bits, such as 57 or 7.5E3; text goes in single quotes");
+        }
+    }
+
+    private Term nested(Supplier<Term> part) {
+        if (++depth > DEPTH_MAX) {
+            throw tokens.refusal(tokens.place(), "a filter is nested at most " + DEPTH_MAX + " deep; flatten it");
+        }
+        Term term = part.get();
+        depth--;
+        return term;
+    }
+
+    private Expression require(Type type, Term term) {
+        if (term.type() != type && term.type() != Type.ANY) {
+            String hint = subtracted ? "; a name with a hyphen goes in double quotes, as in \"content-type\"" : "";
+            throw tokens.refusal(term.place(), "expected " + type.words + " but found " + term.type().words + hint);
+        }
+        return term.value();
+    }
+}

@@ -1,0 +1,137 @@
+package io.mq.core.filter;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The words of a filter, one after the other. */
+final class Tokens {
+
+    enum Kind {
+        /** An operator, a mark, or a keyword in upper case. */
+        SYMBOL,
+        NAME,
+        QUOTED_NAME,
+        TEXT,
+        NUMBER,
+        END
+    }
+
+    private static final Set<String> KEYWORDS =
+            Set.of("NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE");
+    private static final Pattern NAME = Pattern.compile("\\p{javaJavaIdentifierStart}[.\\p{javaJavaIdentifierPart}]*+");
+    private static final Pattern NUMBER = Pattern.compile(Values.DECIMAL + "[.\\w]*+");
+    private static final Pattern SYMBOL = Pattern.compile("<>|<=|>=|!=|[-+*/=<>(),]");
+
+    /** Enough to find the place by eye. */
+    private static final int EXCERPT_LENGTH = 20;
+
+    private final String text;
+    private int start;
+    private int end;
+    private Kind kind;
+    private String value;
+
+    Tokens(String text) {
+        this.text = text;
+        advance();
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** The index at which the next token begins. */
+    int place() {
+        return start;
+    }
+
+    boolean isAt(String symbol) {
+        return kind == Kind.SYMBOL && value.equals(symbol);
+    }
+
+    /** The next token, without its quotes. */
+    String take() {
+        String taken = value;
+        advance();
+        return taken;
+    }
+
+    boolean tryTake(String symbol) {
+        boolean there = isAt(symbol);
+        if (there) {
+            advance();
+        }
+        return there;
+    }
+
+    void expect(String symbol) {
+        if (!tryTake(symbol)) {
+            throw refusal(start, "expected " + symbol);
+        }
+    }
+
+    BrokerException refusal(int place, String why) {
+        return refusal(text, place, why);
+    }
+
+    static BrokerException refusal(String text, int place, String why) {
+        int position = text.codePointCount(0, place) + 1;
+        int[] excerpt = text.substring(place).codePoints().limit(EXCERPT_LENGTH).toArray();
+        String where = excerpt.length == 0 ? "its end" : new String(excerpt, 0, excerpt.length);
+        return BrokerException.of(
+                Reason.INVALID_FIELD,
+                "filter is wrong at character " + position + " (" + where + "): " + why,
+                Map.of("field", "filter", "position", Integer.toString(position)));
+    }
+
+    private void advance() {
+        start = end;
+        while (start < text.length() && Character.isWhitespace(text.charAt(start))) {
+            start++;
+        }
+        if (start == text.length()) {
+            kind = Kind.END;
+        } else if (text.charAt(start) == '\'') {
+            readQuoted("'", Kind.TEXT);
+        } else if (text.charAt(start) == '"') {
+            readQuoted("\"", Kind.QUOTED_NAME);
+        } else if (tryRead(NAME, Kind.NAME)) {
+            String upper = value.toUpperCase(Locale.ROOT);
+            if (KEYWORDS.contains(upper)) {
+                kind = Kind.SYMBOL;
+                value = upper;
+            }
+        } else if (!tryRead(NUMBER, Kind.NUMBER) && !tryRead(SYMBOL, Kind.SYMBOL)) {
+            throw refusal(start, "expected a name, a value or an operator such as =, <>, AND, OR, NOT");
+        }
+    }
+
+    private boolean tryRead(Pattern pattern, Kind found) {
+        Matcher matcher = pattern.matcher(text).region(start, text.length());
+        if (!matcher.lookingAt()) {
+            return false;
+        }
+        kind = found;
+        value = matcher.group();
+        end = matcher.end();
+        return true;
+    }
+
+    private void readQuoted(String quote, Kind found) {
+        int closing = text.indexOf(quote, start + 1);
+        while (closing >= 0 && text.startsWith(quote, closing + 1)) {
+            closing = text.indexOf(quote, closing + 2);
+        }
+        if (closing < 0) {
+            throw refusal(start, "the closing " + quote + " is missing");
+        }
+        kind = found;
+        value = text.substring(start + 1, closing).replace(quote + quote, quote);
+        end = closing + 1;
+    }
+}
