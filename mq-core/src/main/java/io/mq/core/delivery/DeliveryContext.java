@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * What all subscriptions of a node share.
  *
  * @param executor runs subscriptions; its threads wait for the disk and are never interrupted
- * @param clock tells how old messages are, for figures only
+ * @param clock tells how old messages are
  * @param nanoClock monotonic
  * @param onReadFailed told when stored bytes could not be read or failed their check
  * @param opener of what is stored sealed

@@ -107,7 +107,7 @@ public final class Feed {
                     Map.of("field", "shard"));
         }
         subscription.assign(() -> state.log(partition)
-                .map(log -> new PartitionReader(
+                .map(log -> new PartitionReader(state, group,
                                 known,
                                 partition,
                                 order.generation(),

@@ -35,7 +35,7 @@ public final class Subscription {
 
     private static final Logger LOG = System.getLogger(Subscription.class.getName());
 
-    /** Messages sent before a run lets other subscriptions have the thread. */
+    /** Messages sent or left out before a run lets other subscriptions have the thread. */
     private static final int RUN_MESSAGES_MAX = 512;
 
     /** The same on the thread of a socket, which has others to serve; whoever has more to read is not at the end. */

@@ -233,7 +233,7 @@ public final class Subscriptions {
                 return null;
             }
             long offset = Math.min(start.resolve(log.get()), end);
-            return new PartitionReader(topic, id, 0, log.get(), offset, new DeliveryAttempts());
+            return new PartitionReader(state, "", topic, id, 0, log.get(), offset, new DeliveryAttempts());
         });
     }
 
@@ -247,7 +247,7 @@ public final class Subscriptions {
             long start = log.get().start();
             long committed =
                     state.offset(group, partition).map(GroupOffset::offset).orElse(start);
-            return new PartitionReader(topic, partition, generation, log.get(), Math.max(committed, start), attempts);
+            return new PartitionReader(state, group, topic, partition, generation, log.get(), Math.max(committed, start), attempts);
         };
     }
 

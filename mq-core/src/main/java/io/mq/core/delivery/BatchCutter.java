@@ -1,0 +1,140 @@
+package io.mq.core.delivery;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.message.PartitionId;
+import io.mq.core.storage.LogSlice;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Takes out of stored batches what a sieve does not admit. The records of a batch have consecutive offsets, so each run
+ * of admitted ones becomes a batch of its own. A batch that loses nothing stays as it is stored.
+ *
+ * <p>For one slice and one thread.
+ */
+public final class BatchCutter {
+
+    /** How many bytes of records are looked into before others get the thread; a larger batch is looked into whole. */
+    static final int EXAMINED_BYTES_MAX = 256 << 10;
+
+    /** Compressing a shorter run again costs more than it saves. */
+    private static final int COMPRESSED_BYTES_MIN = 4 << 10;
+
+    private final Sieve sieve;
+    private final PartitionId partition;
+    private final DeliveryAttempts attempts;
+    private final int bytesMax;
+    private final int batchesMax;
+
+    private final List<RecordBatch> kept = new ArrayList<>();
+    private int keptBytes;
+    private long examinedBytes;
+
+    /**
+     * @param slice what is left, perhaps nothing
+     * @param nextOffset where to go on once all of that is sent
+     */
+    public record Cut(LogSlice slice, long nextOffset) {}
+
+    /** @param bytesMax the result ends before this is exceeded; one batch always fits */
+    public BatchCutter(Sieve sieve, PartitionId partition, DeliveryAttempts attempts, int bytesMax, int batchesMax) {
+        this.sieve = sieve;
+        this.partition = partition;
+        this.attempts = attempts;
+        this.bytesMax = bytesMax;
+        this.batchesMax = batchesMax;
+    }
+
+    /** @param opened not empty */
+    public Cut cut(LogSlice opened, long fromOffset) {
+        if (!sieve.isFine() && !hasExpiredSingle(opened)) {
+            return new Cut(opened, opened.nextOffset());
+        }
+        long next = fromOffset;
+        for (RecordBatch batch : opened.batches()) {
+            if (!sift(batch, next)) {
+                next = Math.max(next, kept.get(kept.size() - 1).nextOffset());
+                break;
+            }
+            next = batch.nextOffset();
+            if (examinedBytes >= EXAMINED_BYTES_MAX) {
+                break;
+            }
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(keptBytes);
+        kept.forEach(batch -> bytes.put(batch.bytes()));
+        return new Cut(opened.opened(kept, bytes.flip()), next);
+    }
+
+    private boolean hasExpiredSingle(LogSlice slice) {
+        for (RecordBatch batch : slice.batches()) {
+            if (isExpiredSingle(batch)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isExpiredSingle(RecordBatch batch) {
+        return TtlHeader.mayBeInSingle(batch) && !admits(batch, batch.records(), 0);
+    }
+
+    /** @return false where there was no room for all that is admitted */
+    private boolean sift(RecordBatch batch, long fromOffset) {
+        if (!sieve.isFine()) {
+            return isExpiredSingle(batch) || tryKeep(batch);
+        }
+        if (sieve.hasExpired(batch)) {
+            return true;
+        }
+        examinedBytes += batch.uncompressedSize();
+        List<ByteBuffer> records = BatchRecords.of(sieve.topic(), partition, batch);
+        int first = (int) (fromOffset - batch.baseOffset());
+        for (int at = first; at <= records.size(); at++) {
+            if (at == records.size() || !admits(batch, records, at)) {
+                if (at > first && !tryKeep(part(batch, first, records.subList(first, at)))) {
+                    return false;
+                }
+                first = at + 1;
+            }
+        }
+        return true;
+    }
+
+    private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
+        ByteBuffer record = records.get(number);
+        return RecordCodec.isRecord(record) && sieve.admits(batch, record, attempts.of(batch.baseOffset() + number));
+    }
+
+    private boolean tryKeep(RecordBatch batch) {
+        if (!kept.isEmpty() && (kept.size() >= batchesMax || batch.sizeInBytes() > bytesMax - keptBytes)) {
+            return false;
+        }
+        kept.add(batch);
+        keptBytes += batch.sizeInBytes();
+        return true;
+    }
+
+    private static RecordBatch part(RecordBatch whole, int first, List<ByteBuffer> run) {
+        if (run.size() == whole.count()) {
+            return whole;
+        }
+        List<Record> records = run.stream().map(RecordCodec::decode).toList();
+        RecordBatch part;
+        if (whole.compression() == Compression.NONE || run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN) {
+            part = RecordBatch.of(records);
+        } else {
+            BatchBuilder builder = new BatchBuilder(whole.compression());
+            records.forEach(builder::add);
+            part = builder.build();
+        }
+        part.stampAppendTime(whole.appendTimeMillis());
+        part.stamp(whole.baseOffset() + first, whole.leaderEpoch());
+        return part;
+    }
+}
