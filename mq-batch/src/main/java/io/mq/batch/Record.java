@@ -1,11 +1,11 @@
 package io.mq.batch;
 
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One message as a producer gave it.
@@ -27,10 +27,13 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
         return RecordCodec.headersSize(headers);
     }
 
-
-/** This record with more headers, in the place of those that have their names. */
-public Record with(List<Header> more) {
-Set<String> names = more.stream().map(Header::name).collect(Collectors.toSet());
-return new Record(key, payload, Stream.concat(headers.stream().filter(header -> !names.contains(header.name())), more.stream()).toList());
-}
+    /** This record with more headers, in the place of those that have their names. */
+    public Record with(List<Header> more) {
+        Set<String> names = more.stream().map(Header::name).collect(Collectors.toSet());
+        return new Record(
+                key,
+                payload,
+                Stream.concat(headers.stream().filter(header -> !names.contains(header.name())), more.stream())
+                        .toList());
+    }
 }

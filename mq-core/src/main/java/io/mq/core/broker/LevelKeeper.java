@@ -50,7 +50,9 @@ final class LevelKeeper {
             }
             long now = nanoClock.getAsLong();
             long since = knownSince.computeIfAbsent(shard.number(), number -> now);
-            if (now - since >= delay.toNanos() || shards.catalog().state().isNew()) {
+            if (now - since >= delay.toNanos()
+                    || shards.catalog().state().isNew()
+                    || shards.catalog().hasLevel(Levels.NEWEST)) {
                 knownSince.remove(shard.number());
                 var unused = raise(shard).exceptionally(e -> {
                     LOG.log(Level.DEBUG, "The feature level is raised later: {0}", e.toString());
@@ -58,6 +60,20 @@ final class LevelKeeper {
                 });
             }
         }
+    }
+
+    /** A new cluster whose first topic came before a {@link #step} would wait as long as an upgraded one. Never fails. */
+    CompletableFuture<Void> raiseIfNew() {
+        Shard catalog = shards.catalog();
+        boolean isDue = catalog.state().isNew()
+                && !shards.haveLevel(Levels.NEWEST)
+                && catalog.leadership().isLeading()
+                && isKnownToAll.test(Levels.NEWEST);
+        return CompletableFuture.allOf(shards.all().stream()
+                        .filter(shard -> isDue && !shard.hasLevel(Levels.NEWEST))
+                        .map(LevelKeeper::raise)
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null);
     }
 
     /** Raises it at once, on a node that has no others. */

@@ -19,6 +19,8 @@ record Candidate(Record record, long appendTimeMillis, long attempt) {
 
     /** Null where the message has none. */
     String key() {
-        return record.key().map(key -> StandardCharsets.UTF_8.decode(key.duplicate()).toString()).orElse(null);
+        return record.key()
+                .map(key -> StandardCharsets.UTF_8.decode(key.duplicate()).toString())
+                .orElse(null);
     }
 }

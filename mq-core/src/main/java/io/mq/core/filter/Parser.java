@@ -224,7 +224,10 @@ final class Parser {
         if (operands.isEmpty()) {
             return first;
         }
-        return new Term(Type.NUMBER, first.place(), new Calculation(require(Type.NUMBER, first), operators.toString(), operands));
+        return new Term(
+                Type.NUMBER,
+                first.place(),
+                new Calculation(require(Type.NUMBER, first), operators.toString(), operands));
     }
 
     private record Calculation(Expression first, String operators, List<Expression> operands) implements Expression {
@@ -233,7 +236,8 @@ final class Parser {
         public Object of(Candidate message) {
             Object result = first.of(message);
             for (int i = 0; i < operands.size(); i++) {
-                result = Values.calculate(result, operators.charAt(i), operands.get(i).of(message));
+                result = Values.calculate(
+                        result, operators.charAt(i), operands.get(i).of(message));
             }
             return result;
         }
@@ -266,9 +270,12 @@ final class Parser {
             case NUMBER -> constant(Type.NUMBER, place, number(""));
             case NAME -> named(tokens.take(), place);
             case QUOTED_NAME -> header(tokens.take(), place);
-            case SYMBOL, END -> throw tokens.refusal(place, tokens.isAt("NULL")
-                    ? "nothing compares with NULL; write IS NULL or IS NOT NULL"
-                    : "expected a name, a number or text in single quotes");
+            case SYMBOL, END ->
+                throw tokens.refusal(
+                        place,
+                        tokens.isAt("NULL")
+                                ? "nothing compares with NULL; write IS NULL or IS NOT NULL"
+                                : "expected a name, a number or text in single quotes");
         };
     }
 
@@ -278,7 +285,8 @@ final class Parser {
             case "attempt", "JMSXDeliveryCount" -> new Term(Type.NUMBER, place, Candidate::attempt);
             case "timestamp", "JMSTimestamp" -> new Term(Type.NUMBER, place, Candidate::appendTimeMillis);
             case "JMSDeliveryMode" -> constant(Type.TEXT, place, "PERSISTENT");
-            case "JMSPriority" -> new Term(Type.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
+            case "JMSPriority" ->
+                new Term(Type.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
             default -> header(name, place);
         };
     }
@@ -314,7 +322,8 @@ final class Parser {
             }
             return Double.valueOf(sign + literal);
         } catch (NumberFormatException e) {
-            throw tokens.refusal(place, "expected a number of 64 bits, such as 57 or 7.5E3; text goes in single quotes");
+            throw tokens.refusal(
+                    place, "expected a number of 64 bits, such as 57 or 7.5E3; text goes in single quotes");
         }
     }
 

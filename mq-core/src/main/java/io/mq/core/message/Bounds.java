@@ -1,30 +1,34 @@
 package io.mq.core.message;
 
-import java.time.Duration;
-import io.mq.core.error.Reason;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.time.Duration;
 import java.util.Map;
 
 /** Refuses what a client gives beyond a field's bounds, with {@link Reason#INVALID_FIELD}. */
 public final class Bounds {
-private Bounds() {}
+    private Bounds() {}
 
-public static int require(String field, int value, int min, int max) {
-if (value < min || value > max) { throw invalid(field, "must be from %d to %d, found %d".formatted(min, max, value)); }
-return value;
-}
+    public static int require(String field, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw invalid(field, "must be from %d to %d, found %d".formatted(min, max, value));
+        }
+        return value;
+    }
 
-/**
- * Answers the span in whole milliseconds, which is how it is stored.
- *
- * @param bounds both of them in words
- */
-public static Duration require(String field, Duration value, Duration min, Duration max, String bounds) {
-if (value.compareTo(min) < 0 || value.compareTo(max) > 0) { throw invalid(field, "must be from " + bounds); }
-return Duration.ofMillis(value.toMillis());
-}
+    /**
+     * Answers the span in whole milliseconds, which is how it is stored.
+     *
+     * @param bounds both of them in words
+     */
+    public static Duration require(String field, Duration value, Duration min, Duration max, String bounds) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw invalid(field, "must be from " + bounds);
+        }
+        return Duration.ofMillis(value.toMillis());
+    }
 
-public static BrokerException invalid(String field, String text) {
-return BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
-}
+    public static BrokerException invalid(String field, String text) {
+        return BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
+    }
 }

@@ -11,25 +11,34 @@ import java.util.Optional;
  * @param keepUnsettled whether retention waits for what a queue group has not settled
  */
 public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) {
-public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
+    public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
 
-/** Of the stored form: milliseconds 8, then 1 for the flag; -1 for what is unset. */
-public static final int BYTES = 9;
+    /** Of the stored form: milliseconds 8, then 1 for the flag; -1 for what is unset. */
+    public static final int BYTES = 9;
 
-public Lifetime {
-ttl = ttl.map(span -> span.isZero() ? span : Expiry.requireTtl("config.ttl", span));
-}
+    public Lifetime {
+        ttl = ttl.map(span -> span.isZero() ? span : Expiry.requireTtl("config.ttl", span));
+    }
 
-public boolean isSet() { return !equals(UNSET); }
+    public boolean isSet() {
+        return !equals(UNSET);
+    }
 
-Lifetime with(Lifetime change) { return new Lifetime(change.ttl.or(() -> ttl), change.keepUnsettled.or(() -> keepUnsettled)); }
+    Lifetime with(Lifetime change) {
+        return new Lifetime(change.ttl.or(() -> ttl), change.keepUnsettled.or(() -> keepUnsettled));
+    }
 
-public byte[] toBytes() {
-return ByteBuffer.allocate(BYTES).putLong(ttl.map(Duration::toMillis).orElse(-1L)).put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue()).array();
-}
+    public byte[] toBytes() {
+        return ByteBuffer.allocate(BYTES)
+                .putLong(ttl.map(Duration::toMillis).orElse(-1L))
+                .put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue())
+                .array();
+    }
 
-public static Lifetime fromBytes(byte[] bytes) {
-ByteBuffer source = ByteBuffer.wrap(bytes);
-return new Lifetime(Optional.of(source.getLong()).filter(millis -> millis >= 0).map(Duration::ofMillis), Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1));
-}
+    public static Lifetime fromBytes(byte[] bytes) {
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        return new Lifetime(
+                Optional.of(source.getLong()).filter(millis -> millis >= 0).map(Duration::ofMillis),
+                Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1));
+    }
 }

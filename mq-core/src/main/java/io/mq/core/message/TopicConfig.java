@@ -20,9 +20,10 @@ public record TopicConfig(
         Optional<Duration> retention,
         OptionalLong retentionBytes,
         OptionalInt messageBytesMax,
-        Optional<Boolean> validateCompressed, Lifetime lifetime) {
+        Optional<Boolean> validateCompressed,
+        Lifetime lifetime) {
 
- public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
+    public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
     public static final long UNLIMITED = Long.MAX_VALUE;
     public static final TopicConfig DEFAULTS =
             new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
@@ -35,11 +36,15 @@ public record TopicConfig(
         require("message_bytes_max", messageBytesMax.isEmpty() || messageBytesMax.getAsInt() > 0, "be positive");
     }
 
-    public TopicConfig(Optional<Duration> retention, OptionalLong retentionBytes, OptionalInt messageBytesMax, Optional<Boolean> validateCompressed) {
-this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UNSET);
-}
+    public TopicConfig(
+            Optional<Duration> retention,
+            OptionalLong retentionBytes,
+            OptionalInt messageBytesMax,
+            Optional<Boolean> validateCompressed) {
+        this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UNSET);
+    }
 
-/** The same as a client writes it: zero stands for no limit. */
+    /** The same as a client writes it: zero stands for no limit. */
     public static TopicConfig asked(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -72,9 +77,13 @@ this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UN
                 change.retention.or(() -> retention),
                 change.retentionBytes.isPresent() ? change.retentionBytes : retentionBytes,
                 change.messageBytesMax.isPresent() ? change.messageBytesMax : messageBytesMax,
-                change.validateCompressed.or(() -> validateCompressed), lifetime.with(change.lifetime)); }
+                change.validateCompressed.or(() -> validateCompressed),
+                lifetime.with(change.lifetime));
+    }
 
-public TopicConfig withLifetime(Lifetime other) { return new TopicConfig(retention, retentionBytes, messageBytesMax, validateCompressed, other); }
+    public TopicConfig withLifetime(Lifetime other) {
+        return new TopicConfig(retention, retentionBytes, messageBytesMax, validateCompressed, other);
+    }
 
     private static void require(String field, boolean condition, String rule) {
         if (!condition) {
