@@ -207,8 +207,6 @@ public final class ClusterRun {
                 .with("mq.storage.segment-bytes", "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
-                // A new cluster whose first topic comes before its feature level would wait, as after an upgrade.
-                .with(released.isPresent() ? Map.of() : Map.of("mq.upgrade-delay", "0s"))
                 .with(settings);
     }
 

@@ -16,18 +16,12 @@ record Patience(Duration limit) {
     private static final Duration BETWEEN = Duration.ofMillis(300);
 
     <T> T call(Supplier<T> call) {
-        return call(Code.UNAVAILABLE, call);
-    }
-
-    /** @param passing one more status after which to call again */
-    <T> T call(Code passing, Supplier<T> call) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
             try {
                 return call.get();
             } catch (StatusRuntimeException e) {
-                Code code = e.getStatus().getCode();
-                if ((code != Code.UNAVAILABLE && code != passing) || System.nanoTime() > end) {
+                if (e.getStatus().getCode() != Code.UNAVAILABLE || System.nanoTime() > end) {
                     throw e;
                 }
                 LockSupport.parkNanos(BETWEEN.toNanos());

@@ -143,12 +143,15 @@ final class QueueLedger {
      */
     synchronized void audit(boolean isDrained, Findings findings) {
         auditTopic(isDrained, findings);
-        auditKeys(findings);
+// A dead letter is written a moment after its key has gone on, so both are judged when all has ended.
+if (isDrained) {
+auditKeys(findings);
+}
         jobs.forEach((place, job) -> {
             if ((damaged.contains(place) || !stored.containsKey(place)) && isNew("damaged", place)) {
                 findings.lost(1, place + " is damaged, gone, or not what it was");
             }
-            if ((job.lacksDeadLetter() || (isDrained && !job.mayBeFinished())) && isNew("lost", place)) {
+            if (isDrained && (job.lacksDeadLetter() || !job.mayBeFinished()) && isNew("lost", place)) {
                 findings.lost(1, "%s is neither acked nor among the dead letters: %s".formatted(place, job));
             }
             if (job.isRedelivered()) {

@@ -91,8 +91,7 @@ final class QueueWorkload implements Workload {
                         .setBackoff(Calls.millis(50))
                         .setBrakePercent(100))
                 .build();
-        // A new cluster takes a moment to agree on its feature level.
-        PATIENCE.call(Code.FAILED_PRECONDITION, () -> connection.blocking().alterConsumerGroup(request));
+        PATIENCE.call(() -> connection.blocking().alterConsumerGroup(request));
         isCreated = true;
     }
 
@@ -186,7 +185,7 @@ final class QueueWorkload implements Workload {
             return true;
         }
         QueueFigures figures = figures(connection);
-        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0;
+        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0 || figures.getDead() > TopicReader.describe(connection, DEAD_LETTERS).getMessages();
     }
 
     private static QueueFigures figures(Connection connection) {
