@@ -79,10 +79,10 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
     /** So many messages of one byte, without keys. */
     static PublishBatchRequest.Builder batch(int count) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
-        ByteBuffer bytes =
-                io.mq.batch.RecordBatch.of(Collections.nCopies(count, record)).bytes();
+        var batch = io.mq.batch.RecordBatch.of(Collections.nCopies(count, record));
+        batch.stamp(0, 0);
         try {
-            return PublishBatchRequest.newBuilder().setBatch(RecordBatch.parseFrom(bytes));
+            return PublishBatchRequest.newBuilder().setBatch(RecordBatch.parseFrom(batch.bytes()));
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }

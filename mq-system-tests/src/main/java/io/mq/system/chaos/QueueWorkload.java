@@ -23,7 +23,9 @@ final class QueueWorkload implements Workload {
 
     private static final String DEAD_LETTERS = TOPIC + ".dlq";
     private static final int PARTITIONS = 6;
-    private static final int PRODUCERS = 2;
+
+/** A server that has just started is slow, and would often be killed with next to nothing done. */
+private static final int ACKS_BEFORE_A_KILL = 50;
 
     /** Several times the longest lease: a group in which nothing is acked for so long will not go on. */
     private static final Duration STANDSTILL = Duration.ofSeconds(60);
@@ -44,11 +46,11 @@ final class QueueWorkload implements Workload {
     private boolean isCreated;
     private boolean isDrained;
 
-    private QueueWorkload(long seed, Duration rest) {
+    private QueueWorkload(long seed, int producerCount, Duration rest) {
         ledger = new QueueLedger(seed);
         topic = new TopicReader(TOPIC, ledger::stored);
         deadLetters = new TopicReader(DEAD_LETTERS, ledger::deadLetter);
-        for (int i = 0; i < PRODUCERS; i++) {
+        for (int i = 0; i < producerCount; i++) {
             producers.add(new JobProducer(i, seed, new Pace(1, rest), ledger, failedCalls));
         }
         clients.addAll(producers);
@@ -59,14 +61,14 @@ final class QueueWorkload implements Workload {
         watcher = new QueueWorker(QueueWorker.Kind.STEADY, seeds, ledger, failedCalls, acks);
     }
 
-    /** Up to 200 messages a second. */
+    /** Up to 240 messages a second. */
     static QueueWorkload ofOneServer(long seed) {
-        return new QueueWorkload(seed, Duration.ofMillis(10));
+        return new QueueWorkload(seed, 6, Duration.ofMillis(25));
     }
 
     /** Up to 25 messages a second: each takes three agreements, and nodes have to start meanwhile. */
     static QueueWorkload ofACluster(long seed) {
-        return new QueueWorkload(seed, Duration.ofMillis(80));
+        return new QueueWorkload(seed, 2, Duration.ofMillis(80));
     }
 
     /** Only once, so that a server which forgot the group's settings would show it. */
@@ -104,9 +106,9 @@ final class QueueWorkload implements Workload {
     public void awaitWork(Findings findings) {
         long before = acks.moves();
         long end = System.nanoTime() + STANDSTILL.toNanos();
-        while (acks.moves() == before) {
+        while (acks.moves() < before + ACKS_BEFORE_A_KILL) {
             if (System.nanoTime() > end) {
-                findings.lost(1, "no ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                findings.lost(1, "hardly an ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
