@@ -74,8 +74,8 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     private Map<String, String> headersOfOnlyDeadLetter() {
-// A dead letter is written a moment after its message counts as dead.
-List<Message> letters = soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
+        // A dead letter is written a moment after its message counts as dead.
+        List<Message> letters = soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
         assertThat(letters).hasSize(1);
         return letters.get(0).getHeadersMap();
     }

@@ -5,8 +5,8 @@ import static io.mq.system.chaos.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.ConsumeInit;
@@ -24,7 +24,6 @@ import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.QueueFigures;
 import io.mq.proto.ReceiveRequest;
-import io.mq.proto.RecordBatch;
 import io.mq.proto.RedriveProgress;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.SettleRequest;
@@ -32,6 +31,7 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
+import io.mq.system.chaos.Calls;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,13 +79,8 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
     /** So many messages of one byte, without keys. */
     static PublishBatchRequest.Builder batch(int count) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
-        var batch = io.mq.batch.RecordBatch.of(Collections.nCopies(count, record));
-        batch.stamp(0, 0);
-        try {
-            return PublishBatchRequest.newBuilder().setBatch(RecordBatch.parseFrom(batch.bytes()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
+        return PublishBatchRequest.newBuilder()
+                .setBatch(Calls.toProto(RecordBatch.of(Collections.nCopies(count, record))));
     }
 
     void publish(int partition, PublishBatchRequest.Builder batch) {

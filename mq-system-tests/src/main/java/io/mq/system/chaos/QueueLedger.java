@@ -143,10 +143,10 @@ final class QueueLedger {
      */
     synchronized void audit(boolean isDrained, Findings findings) {
         auditTopic(isDrained, findings);
-// A dead letter is written a moment after its key has gone on, so both are judged when all has ended.
-if (isDrained) {
-auditKeys(findings);
-}
+        // A dead letter is written a moment after its key has gone on, so both are judged when all has ended.
+        if (isDrained) {
+            auditKeys(findings);
+        }
         jobs.forEach((place, job) -> {
             if ((damaged.contains(place) || !stored.containsKey(place)) && isNew("damaged", place)) {
                 findings.lost(1, place + " is damaged, gone, or not what it was");

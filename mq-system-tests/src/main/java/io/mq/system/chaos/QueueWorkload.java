@@ -1,6 +1,5 @@
 package io.mq.system.chaos;
 
-import io.grpc.Status.Code;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.CreateTopicRequest;
@@ -24,8 +23,8 @@ final class QueueWorkload implements Workload {
     private static final String DEAD_LETTERS = TOPIC + ".dlq";
     private static final int PARTITIONS = 6;
 
-/** A server that has just started is slow, and would often be killed with next to nothing done. */
-private static final int ACKS_BEFORE_A_KILL = 50;
+    /** A server that has just started is slow, and would often be killed with next to nothing done. */
+    private static final int ACKS_BEFORE_A_KILL = 50;
 
     /** Several times the longest lease: a group in which nothing is acked for so long will not go on. */
     private static final Duration STANDSTILL = Duration.ofSeconds(60);
@@ -108,7 +107,8 @@ private static final int ACKS_BEFORE_A_KILL = 50;
         long end = System.nanoTime() + STANDSTILL.toNanos();
         while (acks.moves() < before + ACKS_BEFORE_A_KILL) {
             if (System.nanoTime() > end) {
-                findings.lost(1, "hardly an ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                findings.lost(
+                        1, "hardly an ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
@@ -187,7 +187,9 @@ private static final int ACKS_BEFORE_A_KILL = 50;
             return true;
         }
         QueueFigures figures = figures(connection);
-        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0 || figures.getDead() > TopicReader.describe(connection, DEAD_LETTERS).getMessages();
+        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0
+                || figures.getDead()
+                        > TopicReader.describe(connection, DEAD_LETTERS).getMessages();
     }
 
     private static QueueFigures figures(Connection connection) {

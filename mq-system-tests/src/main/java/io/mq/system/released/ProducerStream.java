@@ -1,6 +1,5 @@
 package io.mq.system.released;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
@@ -14,6 +13,7 @@ import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
+import io.mq.system.chaos.Calls;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -50,16 +50,8 @@ final class ProducerStream implements Closeable {
         RecordBatch batch = RecordBatch.of(List.of(new Record(Optional.empty(), ByteBuffer.allocate(0), List.of())));
         batch.stampProducer(producerId, ready.getProducerEpoch(), next.getNextSequence() - 1);
         PublishFrame.Builder frame =
-                PublishFrame.newBuilder().setPartition(next.getPartition()).setBatch(toProto(batch));
+                PublishFrame.newBuilder().setPartition(next.getPartition()).setBatch(Calls.toProto(batch));
         return answer(PublishStreamRequest.newBuilder().setFrame(frame).build()).getResult();
-    }
-
-    private static io.mq.proto.RecordBatch toProto(RecordBatch batch) {
-        try {
-            return io.mq.proto.RecordBatch.parseFrom(batch.bytes());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a batch is a message of its own", e);
-        }
     }
 
     private PublishStreamResponse answer(PublishStreamRequest request)
