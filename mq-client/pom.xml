@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-client</artifactId>
   <name>mq-client</name>
-  <description>The Java client: producer, consumer, administration.</description>
+  <description>The Java client: producer, consumer, queue worker, administration.</description>
 
   <dependencies>
     <dependency>
@@ -58,6 +58,21 @@
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-batch</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- Queues are tested against the real broker, in the tests' own process. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-grpc</artifactId>
+      <version>${project.version}</version>
+      <type>ejb</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-core</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

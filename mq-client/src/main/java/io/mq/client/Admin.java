@@ -1,5 +1,6 @@
 package io.mq.client;
 
+import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;
 import io.mq.proto.CommitOffsetRequest;
@@ -10,6 +11,7 @@ import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.DescribeTopicRequest;
+import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
@@ -121,6 +123,33 @@ public final class Admin {
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDescribeConsumerGroupMethod(), request)
                 .thenApply(GroupInfo::of);
+    }
+
+    /** Changes a group's settings, and creates a group that is not there. Answers all of its settings. */
+    public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings) {
+        AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(group)
+                .setSettings(settings.toProto())
+                .build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request)
+                .thenApply(GroupSettings::new);
+    }
+
+    /** Why a message was or was not delivered to a group of either kind. */
+    public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace place) {
+        ExplainDeliveryRequest request = ExplainDeliveryRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .setPartition(place.partition())
+                .setOffset(place.offset())
+                .build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getExplainDeliveryMethod(), request)
+                .thenApply(Explanation::of);
+    }
+
+    /** A queue group's figures, dead letters and other waiting messages in a topic. */
+    public QueueAdmin queue(String topic, String group) {
+        return new QueueAdmin(connection, topic, group);
     }
 
     /** What a group has committed in a topic. */

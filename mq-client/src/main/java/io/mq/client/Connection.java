@@ -3,6 +3,7 @@ package io.mq.client;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -41,9 +42,12 @@ record Connection(
         return new Connection(any, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
     }
 
-    /** The same connection with calls to whoever serves these consumers. To be called on the loop. */
+    /** The same connection with calls to whoever serves these consumers. Waits for the loop. */
     Connection forConsumers(String name) {
-        return new Connection(any, routes, routes.ofConsumers(name), watch, options, loop, callbacks, deadline, random);
+        CompletableFuture<Route> found = new CompletableFuture<>();
+        loop.execute(() -> found.complete(routes.ofConsumers(name)));
+        Route home = Waiting.on(found, deadline, "find out who serves the consumer");
+        return new Connection(any, routes, home, watch, options, loop, callbacks, deadline, random);
     }
 
     boolean isClosed() {

@@ -11,6 +11,7 @@ import io.mq.proto.ConsumeRequest;
 import io.mq.proto.Credit;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
+import io.mq.proto.Settlements;
 
 /** One open Consume or Join. Confined to the loop. */
 final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStream.Call {
@@ -53,6 +54,10 @@ final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStr
 
     void send(ConsumeCommit commit) {
         call.sendMessage(ConsumeRequest.newBuilder().setCommit(commit).build());
+    }
+
+    void send(Settlements settlements) {
+        call.sendMessage(ConsumeRequest.newBuilder().setSettle(settlements).build());
     }
 
     void release(AssignedPartition partition) {

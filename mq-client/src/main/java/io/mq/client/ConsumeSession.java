@@ -155,7 +155,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             case COMMITTED -> committer.answered(response.getCommitted());
             case HEARTBEAT -> heartbeat();
             // BATCHES never get here, since they are read as bytes; unknown responses are ignored.
-            case BATCHES, RESPONSE_NOT_SET -> {}
+            case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
 
@@ -172,9 +172,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (from != stream.present()) {
             return;
         }
-        if (Errors.isRetryable(why.code())
-                || why.reason().equals(Reasons.SUBSCRIBER_STALLED)
-                || stream.isSignInOver(why)) {
+        if (stream.isWorthAnotherCall(why)) {
             stream.lost(why);
         } else {
             shutDown(why);

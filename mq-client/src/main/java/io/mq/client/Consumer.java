@@ -68,9 +68,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     static Consumer open(ConsumerConfig config, Connection client, Runnable onClose) {
-        CompletableFuture<Connection> home = new CompletableFuture<>();
-        client.loop().execute(() -> home.complete(client.forConsumers(home(config))));
-        Connection connection = Waiting.on(home, client.deadline(), "find out who serves the consumer");
+        Connection connection = client.forConsumers(home(config));
         Consumer consumer = new Consumer(config, connection, onClose);
         try {
             Waiting.on(consumer.session.start(), consumer.waitMax(), "open the first stream");

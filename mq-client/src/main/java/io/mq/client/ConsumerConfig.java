@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import static io.mq.client.Arguments.require;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -45,12 +47,6 @@ public record ConsumerConfig(
                         .orElse(true),
                 "autoCommit must be above zero");
         require(group.isPresent() || consumerId.isEmpty(), "a consumerId is of use in a group only");
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalArgumentException(otherwise);
-        }
     }
 
     /** For a member of a group. */

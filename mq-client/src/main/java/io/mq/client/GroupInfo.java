@@ -12,8 +12,22 @@ import java.util.OptionalLong;
  * A consumer group as it was when the broker answered.
  *
  * @param lag uncommitted messages in all partitions
+ * @param queues of a queue group: one for each of its topics
+ * @param problems what keeps the group from going on, such as its brake, and what helps; for people
  */
-public record GroupInfo(String name, List<Member> members, List<Progress> partitions, long lag) {
+public record GroupInfo(
+        String name,
+        List<Member> members,
+        List<Progress> partitions,
+        long lag,
+        GroupSettings settings,
+        List<QueueFigures> queues,
+        List<String> problems) {
+
+    /** Without settings, queues and problems. */
+    public GroupInfo(String name, List<Member> members, List<Progress> partitions, long lag) {
+        this(name, members, partitions, lag, GroupSettings.NONE, List.of(), List.of());
+    }
 
     /** @param client where it is connected from */
     public record Member(String consumerId, String client, String topic, Instant joinedAt, List<Integer> partitions) {
@@ -58,6 +72,9 @@ public record GroupInfo(String name, List<Member> members, List<Progress> partit
                 proto.getConsumerGroup(),
                 proto.getMembersList().stream().map(Member::of).toList(),
                 proto.getPartitionsList().stream().map(Progress::of).toList(),
-                proto.getLag());
+                proto.getLag(),
+                new GroupSettings(proto.getSettings()),
+                proto.getQueuesList().stream().map(QueueFigures::of).toList(),
+                List.copyOf(proto.getProblemsList()));
     }
 }

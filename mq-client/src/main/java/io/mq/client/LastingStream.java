@@ -121,6 +121,11 @@ final class LastingStream<C extends LastingStream.Call> {
         return open && why.code() == Code.UNAUTHENTICATED;
     }
 
+    /** Whether a consumer whose present call has ended so may get on with another. */
+    boolean isWorthAnotherCall(MqException why) {
+        return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isSignInOver(why);
+    }
+
     /** The present call has ended for a reason that may be gone at the next attempt. */
     void lost(MqException why) {
         first.failedForNow(why);

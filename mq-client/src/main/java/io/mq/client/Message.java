@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import java.util.OptionalInt;
 public final class Message {
 
     private static final int ANY_PARTITION = -1;
+    private static final String TTL_HEADER = "mq.ttl";
 
     private final Record record;
     private final int partition;
@@ -61,6 +63,16 @@ public final class Message {
         List<Header> headers = new ArrayList<>(record.headers());
         headers.add(new Header(name, value));
         return new Message(new Record(record.key(), record.payload(), List.copyOf(headers)), partition);
+    }
+
+    /**
+     * Has it delivered only for so long after it has joined the topic. Sets the header {@code mq.ttl}.
+     *
+     * @throws IllegalArgumentException for less than a millisecond
+     */
+    public Message withTtl(Duration ttl) {
+        Arguments.require(ttl.toMillis() > 0, "ttl is " + ttl + ", expected 1 ms or more");
+        return new Message(record.with(List.of(new Header(TTL_HEADER, Long.toString(ttl.toMillis())))), partition);
     }
 
     /**

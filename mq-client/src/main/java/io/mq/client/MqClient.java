@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -28,7 +27,7 @@ import java.util.random.RandomGenerator;
  *
  * <p><b>Threads.</b> Safe for use by any thread. One loop serves the connection and all timers; a few threads, made when
  * needed, run callbacks and listeners. Neither grows with topics, producers or consumers, apart from consumers with a
- * listener that takes its time.
+ * listener that takes its time. A queue worker has threads of its own.
  */
 public final class MqClient implements AutoCloseable {
 
@@ -49,6 +48,9 @@ public final class MqClient implements AutoCloseable {
 
     /** What is to be closed before the connection, in any order. */
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
+
+    /** Closed first, since the listeners that are finishing may still publish. */
+    private final Set<QueueWorker> workers = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
@@ -79,15 +81,7 @@ public final class MqClient implements AutoCloseable {
     }
 
     private static ExecutorService callbackThreads() {
-        int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "mq-client-callbacks");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return DaemonThreads.upTo(Math.max(2, Runtime.getRuntime().availableProcessors()), "mq-client-callbacks");
     }
 
     private static String target(List<String> addresses) {
@@ -163,6 +157,19 @@ public final class MqClient implements AutoCloseable {
         return self[0];
     }
 
+    /**
+     * Starts a worker of a queue group. Waits until the server has let it in.
+     *
+     * @throws MqException where there is no such topic, the group is a log group, or no server answers within the deadline
+     */
+    public QueueWorker worker(WorkerConfig config, QueueListener listener) {
+        requireOpen();
+        QueueWorker worker = QueueWorker.open(config, listener, connection.forConsumers(config.group()));
+        workers.add(worker);
+        CompletableFuture<Void> unused = worker.ended().whenComplete((nothing, failure) -> workers.remove(worker));
+        return worker;
+    }
+
     /** Topics and consumer groups. */
     public Admin admin() {
         return new Admin(connection);
@@ -174,10 +181,11 @@ public final class MqClient implements AutoCloseable {
         }
     }
 
-    /** Closes producers and consumers, each in its own order, then the connection. May be called twice. */
+    /** Closes workers, then producers and consumers, then the connection. May be called twice. */
     @Override
     public void close() {
         closed = true;
+        List.copyOf(workers).forEach(QueueWorker::close);
         for (AutoCloseable one : List.copyOf(open)) {
             closeQuietly(one);
         }

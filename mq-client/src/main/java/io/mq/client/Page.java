@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A part of a list, in the order of names.
+ * A part of a list, in the order of names, or of partitions and offsets.
  *
  * @param nextToken to ask for the next page with; empty after the last
  */

@@ -4,7 +4,9 @@ import io.mq.batch.BatchBuilder;
 import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.proto.PublishRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,16 +36,27 @@ public final class Producer implements AutoCloseable {
     /** What a message takes beside its bytes: its future, and its place in the batch. */
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
+    /** Charged for a call of its own, so that the buffer holds no more calls than are answered within their deadline. */
+    private static final int CALL_OVERHEAD_BYTES = 32 << 10;
+
     private final ProducerConfig config;
     private final BufferBudget budget;
     private final PublishLanes lanes;
     private final Partitioner partitioner = new Partitioner();
+    private final ScheduledSends scheduled;
     private final Runnable onClose;
+    private volatile boolean isClosed;
 
-    private Producer(ProducerConfig config, BufferBudget budget, PublishLanes lanes, Runnable onClose) {
+    private Producer(
+            ProducerConfig config,
+            BufferBudget budget,
+            PublishLanes lanes,
+            ScheduledSends scheduled,
+            Runnable onClose) {
         this.config = config;
         this.budget = budget;
         this.lanes = lanes;
+        this.scheduled = scheduled;
         this.onClose = onClose;
     }
 
@@ -52,7 +65,7 @@ public final class Producer implements AutoCloseable {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
         PublishLanes lanes = new PublishLanes(config, id, connection, budget, new BuilderPool(config.compression()));
-        Producer producer = new Producer(config, budget, lanes, onClose);
+        Producer producer = new Producer(config, budget, lanes, new ScheduledSends(config, connection), onClose);
         try {
             Waiting.on(lanes.start(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {
@@ -109,6 +122,36 @@ public final class Producer implements AutoCloseable {
         }
     }
 
+    /**
+     * Stores a message that joins the topic at a time up to 366 days ahead; at once where that has passed. It is sent once,
+     * within the client's deadline, and in no order with other sends.
+     *
+     * @throws MqException where the message is not even taken: {@code BUFFER_FULL} or {@code CLIENT_CLOSED}
+     */
+    public CompletableFuture<Scheduled> schedule(Message message, Instant at) {
+        return schedule(message, PublishRequest.newBuilder().setDeliverAt(Times.toProto(at)));
+    }
+
+    /** As {@link #schedule(Message, Instant)}, after a delay by the server's clock. */
+    public CompletableFuture<Scheduled> schedule(Message message, Duration delay) {
+        return schedule(message, PublishRequest.newBuilder().setDelay(Times.toProto(delay)));
+    }
+
+    private CompletableFuture<Scheduled> schedule(Message message, PublishRequest.Builder due) {
+        if (isClosed) {
+            throw Errors.closed("the producer");
+        }
+        PublishRequest request = scheduled.request(message, due);
+        int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
+        takeRoom(cost);
+        return scheduled.send(request, () -> budget.giveBack(cost));
+    }
+
+    /** Takes back a scheduled message of any producer. {@code NOT_FOUND} where it has joined the topic, or was cancelled. */
+    public CompletableFuture<Void> cancel(String scheduleId) {
+        return scheduled.cancel(scheduleId);
+    }
+
     private PartitionSender senderFor(Message message) {
         PartitionSender[] senders = lanes.senders();
         int partition = message.partition()
@@ -151,7 +194,11 @@ public final class Producer implements AutoCloseable {
      * @throws MqException where the thread is interrupted
      */
     public void flush() {
-        Waiting.on(lanes.flush(), Duration.ofDays(1), "flush");
+        Waiting.on(allCompleted(), Duration.ofDays(1), "flush");
+    }
+
+    private CompletableFuture<Void> allCompleted() {
+        return CompletableFuture.allOf(lanes.flush(), scheduled.flush());
     }
 
     /** {@link #close(Duration)} with the delivery timeout. */
@@ -165,13 +212,14 @@ public final class Producer implements AutoCloseable {
      * twice.
      */
     public void close(Duration atMost) {
+        isClosed = true;
         MqException closed = Errors.closed("the producer");
         for (PartitionSender sender : lanes.senders()) {
             sender.queue().close(closed);
         }
         budget.close();
         try {
-            lanes.flush().get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+            allCompleted().get(atMost.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

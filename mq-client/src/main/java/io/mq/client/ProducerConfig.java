@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import static io.mq.client.Arguments.require;
+
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import java.time.Duration;
@@ -60,12 +62,6 @@ public record ProducerConfig(
         require(!deliveryTimeout.isNegative() && !deliveryTimeout.isZero(), "deliveryTimeout must be above zero");
         require(producerId.isEmpty() || producerId.getAsLong() != 0, "producerId is 0, which is nobody's");
         require(idempotent || producerId.isEmpty(), "a producerId is of use to an idempotent producer only");
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalArgumentException(otherwise);
-        }
     }
 
     /** The defaults for a topic. */

@@ -11,6 +11,7 @@ import java.util.List;
  * @param id never used again: a topic that is deleted and created anew has another one
  * @param messages kept in all partitions
  * @param bytes stored in all partitions
+ * @param scheduled messages that are not due yet
  */
 public record TopicInfo(
         String name,
@@ -19,7 +20,20 @@ public record TopicInfo(
         Instant createdAt,
         List<Partition> partitions,
         long messages,
-        long bytes) {
+        long bytes,
+        long scheduled) {
+
+    /** Without scheduled messages. */
+    public TopicInfo(
+            String name,
+            int id,
+            TopicSettings settings,
+            Instant createdAt,
+            List<Partition> partitions,
+            long messages,
+            long bytes) {
+        this(name, id, settings, createdAt, partitions, messages, bytes, 0);
+    }
 
     /**
      * @param startOffset the oldest that is kept
@@ -40,6 +54,7 @@ public record TopicInfo(
                 Times.of(proto.getCreatedAt()),
                 proto.getPartitionsList().stream().map(Partition::of).toList(),
                 proto.getMessages(),
-                proto.getBytes());
+                proto.getBytes(),
+                proto.getScheduled());
     }
 }

@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class ConsumerTest {
@@ -326,6 +328,46 @@ class ConsumerTest {
         assertThat(poll(consumer, 5)).isEqualTo(numbered(0, 5));
         consumer.resume(P0);
         assertThat(poll(consumer, 500)).isEqualTo(numbered(0, 500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void pausedPartitionsLeaveMessageCreditToOthers(int paused) {
+        broker.createTopic(TOPIC, paused + 1);
+        Consumer consumer =
+                client.consumer(config().manualCommit().credit(1 << 20, 80).build());
+        await().until(() ->
+                consumer.poll(Duration.ZERO).isEmpty() && consumer.assignment().size() == paused + 1);
+        for (int partition = 0; partition < paused; partition++) {
+            consumer.pause(new TopicPartition(TOPIC, partition));
+            storeInTens(partition, 200);
+        }
+        storeInTens(paused, 100);
+        assertThat(poll(consumer, 100)).isEqualTo(numbered(0, 100));
+        consumer.resume(P0);
+        assertThat(poll(consumer, 200)).isEqualTo(numbered(0, 200));
+    }
+
+    @Test
+    void partitionThatHasAllCreditWhenItIsPausedGivesItUp() {
+        store(0, 0, 10);
+        store(0, 10, 100);
+        Consumer consumer = client.consumer(
+                config().manualCommit().credit(1 << 20, 80).pollMessagesMax(1).build());
+        assertThat(poll(consumer, 1)).containsExactly("m0");
+        // The answer comes behind both batches.
+        consumer.commitSync();
+        consumer.pause(P0);
+        store(1, 0, 5);
+        assertThat(poll(consumer, 5)).isEqualTo(numbered(0, 5));
+        consumer.resume(P0);
+        assertThat(poll(consumer, 99)).isEqualTo(numbered(1, 100));
+    }
+
+    private void storeInTens(int partition, int count) {
+        for (int from = 0; from < count; from += 10) {
+            store(partition, from, from + 10);
+        }
     }
 
     @Test

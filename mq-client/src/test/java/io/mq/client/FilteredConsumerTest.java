@@ -1,0 +1,86 @@
+package io.mq.client;
+
+import static io.mq.client.FakeBroker.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A log group whose filter leaves gaps in the offsets: before, between and behind its messages. */
+class FilteredConsumerTest extends WithRealBroker {
+
+    private static final String READERS = "readers";
+    private static final int COUNT = 600;
+
+    private final List<Long> read = new CopyOnWriteArrayList<>();
+    private Consumer consumer;
+
+    @BeforeEach
+    void open() {
+        admin.alterGroup(READERS, GroupSettings.NONE.withFilter("wanted = 'true'"))
+                .join();
+        publishRound();
+        // The credit is far less than is filtered, and has to come back all the same.
+        consumer = client.consumer(ConsumerConfig.group(READERS, TOPIC)
+                .credit(2000, 10)
+                .autoCommit(Duration.ofMillis(20))
+                .build());
+    }
+
+    private static boolean isWanted(long offset) {
+        return offset % 10 == 3 || offset % 10 == 4;
+    }
+
+    private static List<Long> wanted(long from, long to) {
+        return LongStream.range(from, to)
+                .filter(FilteredConsumerTest::isWanted)
+                .boxed()
+                .toList();
+    }
+
+    private void publishRound() {
+        for (int i = 0; i < COUNT; i++) {
+            var unused = producer.send(Message.of("m").withHeader("wanted", Boolean.toString(isWanted(i))));
+        }
+        producer.flush();
+    }
+
+    private List<Long> polled() {
+        consumer.poll(Duration.ofMillis(10)).forEach(message -> read.add(message.offset()));
+        return read;
+    }
+
+    private void awaitNoLag() {
+        soon(() -> assertThat(admin.describeGroup(READERS).join().lag()).isZero());
+    }
+
+    @Test
+    void pollsGoOverGapsAndASeekMayEndInOne() {
+        soon(() -> assertThat(polled()).isEqualTo(wanted(0, COUNT)));
+        consumer.commitSync();
+        awaitNoLag();
+        read.clear();
+
+        consumer.seek(new TopicPartition(TOPIC, 0), StartFrom.offset(507)).join();
+
+        soon(() -> assertThat(polled()).isEqualTo(wanted(507, COUNT)));
+    }
+
+    @Test
+    void listenerGetsEachMessageOnceThroughARestart() throws IOException {
+        consumer.listen(message -> read.add(message.offset()));
+        soon(() -> assertThat(read).isEqualTo(wanted(0, COUNT)));
+        awaitNoLag();
+
+        broker.stop();
+        broker.start();
+        publishRound();
+
+        soon(() -> assertThat(read).isEqualTo(wanted(0, 2 * COUNT)));
+    }
+}

@@ -1,0 +1,92 @@
+package io.mq.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class QueueAdminTest extends WithRealBroker {
+
+    private void bury(String... payloads) {
+        publish(payloads);
+        try (QueueWorker worker = work(config(), message -> {
+            throw SettleException.reject("no address");
+        })) {
+            soon(() -> assertThat(settled).hasSameSizeAs(payloads));
+        }
+        settled.clear();
+    }
+
+    @Test
+    void settingsComeBackAndStayWhereTheyAreLeftOut() {
+        GroupSettings all = GroupSettings.QUEUE
+                .withFilter("region = 'eu'")
+                .withLease(HOUR)
+                .withMaxAttempts(3)
+                .withBackoff(Duration.ofSeconds(2))
+                .withBackoffMax(Duration.ofMinutes(1))
+                .withAfterLastAttempt(GroupSettings.AfterLastAttempt.PARK_KEY)
+                .withBrakePercent(50)
+                .withPrefetch(7);
+        assertThat(admin.alterGroup(GROUP, all).join()).isEqualTo(all);
+
+        admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(4)).join();
+        assertThatThrownBy(admin.alterGroup(GROUP, GroupSettings.NONE.withFilter("region ="))::join)
+                .hasMessageContaining("INVALID_ARGUMENT");
+
+        GroupSettings now = admin.describeGroup(GROUP).join().settings();
+        assertThat(now).isEqualTo(all.withMaxAttempts(4));
+        assertThat(now.ackMode()).contains(AckMode.QUEUE);
+        assertThat(now.maxAttempts()).hasValue(4);
+        assertThat(now.lease()).contains(HOUR);
+        assertThat(GroupSettings.NONE.afterLastAttempt()).isEmpty();
+    }
+
+    @Test
+    void deadLettersAreFoundEditedSkippedAndRedriven() {
+        bury("k:to bob", "to eve", "to ann");
+
+        QueuedMessage dead =
+                queue.search(DeliveryState.DEAD, "bob", "").join().items().get(0);
+        assertThat(dead.place()).isEqualTo(at(0));
+        assertThat(dead.content().key()).contains(ByteBuffer.wrap(new byte[] {'k'}));
+        assertThat(dead.explanation().deadLetter()).contains(at(0));
+        queue.edit(dead.place(), "to rob".getBytes(StandardCharsets.UTF_8), Map.of())
+                .join();
+        QueuedMessage edited = queue.edit(dead.place(), Map.of("by", "me")).join();
+        assertThat(edited.content().header("by")).contains("me");
+        assertThat(edited.original().orElseThrow().payloadText()).isEqualTo("k:to bob");
+        assertThat(queue.skip(List.of(at(1))).join()).isOne();
+        queue.redrive(List.of(dead.place()), 0).join();
+        work(config(), message -> {});
+
+        soon(() -> assertThat(settled).containsExactly("to rob DONE"));
+        assertThat(queue.list(DeliveryState.DEAD, "").join().items())
+                .extracting(QueuedMessage::place)
+                .containsExactly(at(2));
+        assertThatThrownBy(() -> queue.redrive(List.of(), 0)).hasMessageContaining("redriveAll");
+    }
+
+    @Test
+    void manyDeadLettersComeInPagesAndTheirRedriveCanBeSteered() {
+        bury(IntStream.range(0, 130).mapToObj(Integer::toString).toArray(String[]::new));
+        String next = queue.list(DeliveryState.DEAD, "").join().nextToken().orElseThrow();
+        assertThat(queue.list(DeliveryState.DEAD, next).join().items()).hasSize(30);
+
+        assertThat(queue.redriveAll(1).join().state()).isEqualTo(RedriveProgress.State.RUNNING);
+        assertThat(queue.stopRedrive().join().state()).isEqualTo(RedriveProgress.State.STOPPED);
+        assertThat(queue.resumeRedrive().join().state()).isEqualTo(RedriveProgress.State.RUNNING);
+        assertThat(queue.cancelRedrive().join().state()).isEqualTo(RedriveProgress.State.CANCELLED);
+        assertThat(figures().dead()).isPositive();
+
+        queue.redriveAll(0).join();
+        soon(() -> assertThat(queue.redriveProgress().join().state()).isEqualTo(RedriveProgress.State.FINISHED));
+        assertThat(figures().ready()).isEqualTo(130);
+    }
+}

@@ -1,0 +1,306 @@
+package io.mq.client;
+
+import static io.mq.client.FakeBroker.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class QueueWorkerTest extends WithRealBroker {
+
+    private final CountDownLatch goOn = new CountDownLatch(1);
+
+    @AfterEach
+    void letListenersEnd() {
+        goOn.countDown();
+    }
+
+    @Test
+    void listenerSettlesByHowItReturns() {
+        publish("ack", "throw", "error", "delay", "reject", "park", "release");
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        work(config(), message -> {
+            switch (seen.add(message.payloadText()) ? message.payloadText() : "ack") {
+                case "throw" -> throw new IOException("no mail server");
+                case "error" -> throw new StackOverflowError();
+                case "delay" -> throw SettleException.nack(HOUR, "busy");
+                case "reject" -> throw SettleException.reject("no address");
+                case "park" -> throw SettleException.park(null);
+                case "release" -> throw SettleException.release();
+                default -> {}
+            }
+        });
+
+        soon(() -> assertThat(settled)
+                .containsExactlyInAnyOrder(
+                        "ack DONE",
+                        "throw DELAYED",
+                        "throw DONE",
+                        "error DELAYED",
+                        "error DONE",
+                        "delay DELAYED",
+                        "reject DEAD",
+                        "park PARKED",
+                        "release READY",
+                        "release DONE"));
+        assertThat(begun).contains("throw#2").doesNotContain("release#2");
+        assertThat(explain(3).until().orElseThrow()).isAfter(Instant.now().plus(HOUR.dividedBy(2)));
+        assertThat(explain(4).reason()).contains("no address");
+    }
+
+    @Test
+    void lastAttemptDiesWithTheBeginningOfItsExceptionsText() {
+        admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(2)).join();
+        publish("a");
+        work(config(), message -> {
+            throw new IOException("no mail server" + "!".repeat(5 << 20));
+        });
+
+        soon(() -> assertThat(settled).containsExactly("a DELAYED", "a DEAD"));
+        assertThat(explain(0).reason().orElseThrow()).startsWith("java.io.IOException: no mail server");
+        assertThat(explain(0).cause()).contains("attempts_exhausted");
+    }
+
+    @Test
+    void holdsItsPrefetchAndWorksOnItsConcurrency() {
+        publish("a", "b", "c", "d", "e", "f", "g", "h");
+        work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> goOn.await());
+
+        soon(() -> assertThat(begun).containsExactlyInAnyOrder("a#1", "b#1", "c#1"));
+        assertThat(figures().leased()).isEqualTo(5);
+        assertThat(explain(4).consumerId()).contains("w1");
+        goOn.countDown();
+        soon(() -> assertThat(figures().acknowledged()).isEqualTo(8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 4", "false, 2"})
+    void failedMessageHoldsBackItsOwnKeyWithoutAnAttempt(boolean keyRuns, int leased) {
+        publish("k:1", "k:2", "k:3", "other:1");
+        work(config().concurrency(4).keyRuns(keyRuns), message -> {
+            goOn.await();
+            if (message.offset() == 1 && message.attempt() == 1) {
+                throw SettleException.nack(HOUR, "later");
+            }
+        });
+        soon(() -> assertThat(begun).hasSize(2));
+        assertThat(figures().leased()).isEqualTo(leased);
+        goOn.countDown();
+        soon(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DELAYED", "other:1 DONE"));
+        assertThat(explain(2).behindOffset()).hasValue(1);
+
+        assertThat(queue.free(List.of(at(1))).join()).isOne();
+
+        soon(() -> assertThat(begun)
+                .filteredOn(one -> one.startsWith("k"))
+                .containsExactly("k:1#1", "k:2#1", "k:2#2", "k:3#1"));
+    }
+
+    @Test
+    void keysStayInOrderAmongWorkersThatFailAtRandom() {
+        long seed = 22;
+        int count = 3000;
+        int keys = 30;
+        admin.alterTopic(TOPIC, OptionalInt.of(3), TopicSettings.NONE).join();
+        admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(100)).join();
+        producer = client.producer(TOPIC);
+        publish(IntStream.range(0, count)
+                .mapToObj(i -> i % keys + ":" + i / keys)
+                .toArray(String[]::new));
+        Map<String, List<Integer>> done = new ConcurrentHashMap<>();
+        for (int prefetch : new int[] {3, 50, 2000}) {
+            work(config().concurrency(3).prefetch(prefetch), message -> {
+                if (new SplittableRandom(Objects.hash(seed, message.payloadText(), message.attempt())).nextInt(20)
+                        == 0) {
+                    throw SettleException.nack("by chance");
+                }
+                String[] parts = message.payloadText().split(":", 2);
+                done.computeIfAbsent(parts[0], key -> new CopyOnWriteArrayList<>())
+                        .add(Integer.valueOf(parts[1]));
+            });
+        }
+
+        soon(() -> assertThat(figures().acknowledged()).as("seed %d", seed).isEqualTo(count));
+        assertThat(done.values())
+                .as("seed %d", seed)
+                .hasSize(keys)
+                .containsOnly(IntStream.range(0, count / keys).boxed().toList());
+    }
+
+    @Test
+    void renewsWhatRunsAndWhatWaits() {
+        Duration lease = Duration.ofSeconds(3);
+        publish("a", "b");
+        work(config().lease(lease), message -> goOn.await());
+        soon(() -> assertThat(begun).hasSize(1));
+        Instant end = explain(1).until().orElseThrow();
+
+        soon(() -> assertThat(explain(1).until().orElseThrow()).isAfter(end.plus(lease)));
+        goOn.countDown();
+
+        soon(() -> assertThat(settled).containsExactly("a DONE", "b DONE"));
+        assertThat(begun).containsExactly("a#1", "b#1");
+    }
+
+    @Test
+    void settlesAfterARestartWhatItHadBefore() throws IOException {
+        publish("k:1", "k:2", "c", "d");
+        work(config().prefetch(3), message -> goOn.await());
+        soon(() -> assertThat(begun).hasSize(1));
+
+        broker.stop();
+        goOn.countDown();
+        broker.start();
+
+        soon(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DONE", "c DONE", "d DONE"));
+        assertThat(begun).containsExactlyInAnyOrder("k:1#1", "k:2#1", "c#1", "d#1");
+    }
+
+    @Test
+    void ackWhoseAnswerIsLostMayHaveCountedAndCostsItsKeyNoAttempt() throws IOException {
+        publish("k:1", "k:2", "k:3");
+        Semaphore turns = new Semaphore(0);
+        try (Relay relay = new Relay(broker.port());
+                MqClient far = relay.client()) {
+            work(far, config(), message -> turns.acquire());
+            soon(() -> assertThat(begun).hasSize(1));
+            relay.loseAnswers();
+            turns.release();
+            soon(() -> assertThat(explain(0).state()).isEqualTo(DeliveryState.DONE));
+            Instant end = explain(1).until().orElseThrow();
+
+            relay.cut();
+            relay.mend();
+
+            soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST?"));
+            assertThat(explain(1).until().orElseThrow()).as("renewed at once").isAfter(end);
+            turns.release(2);
+            soon(() -> assertThat(settled).endsWith("k:2 DONE", "k:3 DONE"));
+        }
+        assertThat(begun).containsExactly("k:1#1", "k:2#1", "k:3#1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void beginsNothingThatOthersHaveTakenWhileItWasCutOff(boolean finishesMeanwhile) throws IOException {
+        publish("k:1", "k:2", "c");
+        AtomicReference<LeasedMessage> running = new AtomicReference<>();
+        try (Relay relay = new Relay(broker.port());
+                MqClient far = relay.client()) {
+            work(far, config(), message -> {
+                running.set(message);
+                goOn.await();
+            });
+            soon(() -> assertThat(begun).hasSize(1));
+            relay.cut();
+            try (QueueWorker other =
+                    client.worker(WorkerConfig.group(GROUP, TOPIC).build(), message -> {})) {
+                soon(() -> assertThat(figures().acknowledged()).isEqualTo(3));
+            }
+
+            if (!finishesMeanwhile) {
+                relay.mend();
+                soon(() -> assertThat(running.get().isLeaseLost()).isTrue());
+            }
+            goOn.countDown();
+            relay.mend();
+            publish("d");
+
+            soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST", "d DONE"));
+        }
+        assertThat(begun).containsExactly("k:1#1", "d#1");
+    }
+
+    @Test
+    void closeReleasesWhatWaitsAndFinishesWhatRuns() {
+        publish("a", "b", "c");
+        QueueWorker worker = work(config(), message -> goOn.await());
+        soon(() -> assertThat(begun).hasSize(1));
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(worker::close);
+        work(config(), message -> {});
+
+        soon(() -> assertThat(settled).containsExactlyInAnyOrder("b DONE", "c DONE"));
+        assertThat(closed).isNotDone();
+        goOn.countDown();
+        closed.join();
+        assertThat(settled).endsWith("a DONE");
+        assertThat(begun).containsExactlyInAnyOrder("a#1", "b#1", "c#1");
+        assertThat(worker.ended()).isCompleted();
+    }
+
+    @Test
+    void listenerThatOutlastsTheCloseIsInterruptedAndLosesAnAttempt() throws InterruptedException {
+        publish("a");
+        CountDownLatch left = new CountDownLatch(1);
+        QueueWorker worker = work(config(), message -> {
+            try {
+                goOn.await();
+            } finally {
+                left.countDown();
+            }
+        });
+        soon(() -> assertThat(begun).hasSize(1));
+
+        worker.close(Duration.ZERO);
+
+        left.await();
+        assertThat(settled).containsExactly("a CLIENT_CLOSED");
+        soon(() -> assertThat(explain(0).attempts()).isOne());
+    }
+
+    @Test
+    void listenerMayCloseItsOwnWorker() {
+        CompletableFuture<QueueWorker> self = new CompletableFuture<>();
+        publish("a", "b");
+        self.complete(work(config(), message -> self.join().close(HOUR)));
+
+        self.join().ended().join();
+
+        assertThat(settled).containsExactly("a DONE");
+    }
+
+    @Test
+    void deletedTopicEndsTheWorker() {
+        QueueWorker worker = work(config(), message -> {});
+
+        admin.deleteTopic(TOPIC).join();
+
+        assertThatThrownBy(worker.ended()::join)
+                .hasCauseInstanceOf(MqException.class)
+                .hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void whatCannotWorkIsRefused() {
+        admin.alterGroup("readers", GroupSettings.NONE.withAckMode(AckMode.LOG)).join();
+
+        assertThatThrownBy(() -> work(WorkerConfig.group("readers", TOPIC), message -> {}))
+                .hasMessageContaining("WRONG_ACK_MODE");
+        assertThatThrownBy(() -> work(config().lease(Duration.ofMillis(1)), message -> {}))
+                .hasMessageContaining("INVALID_ARGUMENT");
+        assertThatThrownBy(config().concurrency(3).prefetch(2)::build)
+                .hasMessageContaining("at least the concurrency of 3");
+        assertThatThrownBy(() -> SettleException.nack(HOUR.negated(), "")).hasMessageContaining("0 to 366 days");
+    }
+}

@@ -1,0 +1,70 @@
+package io.mq.client;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.broker.BrokerListener;
+import io.mq.core.broker.BrokerPlatform;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.config.StorageSettings;
+import io.mq.core.session.Audit;
+import io.mq.core.session.OtherUsers;
+import io.mq.core.session.SessionConfig;
+import io.mq.core.session.SessionPlatform;
+import io.mq.core.session.Sessions;
+import io.mq.core.tls.NodeFiles;
+import io.mq.core.tls.NodeTls;
+import io.mq.grpc.GrpcConfig;
+import io.mq.grpc.GrpcServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** The real broker and its gRPC server in this process, on the same port in each of its lives. */
+final class RealBroker {
+
+    private final InMemoryCheckpointStore checkpoints = new InMemoryCheckpointStore();
+    private final Path directory;
+    private Broker broker;
+    private GrpcServer server;
+    private int port;
+
+    RealBroker(Path directory) {
+        this.directory = directory;
+    }
+
+    void start() {
+        Map<String, String> settings = Map.of(
+                NodeSettings.DATA_DIR.key(), directory.toString(),
+                NodeSettings.ADDR.key(), "127.0.0.1:" + port,
+                NodeSettings.SHUTDOWN_GRACE.key(), "1s",
+                LimitSettings.MESSAGE_BYTES_MAX.key(), "64KiB",
+                StorageSettings.JOURNAL_FILE_BYTES.key(), "4MiB",
+                StorageSettings.FREE_BYTES_MIN.key(), "0");
+        Configuration all = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+        broker = Broker.open(BrokerConfig.from(all), BrokerPlatform.real(BrokerListener.NONE), ignored -> checkpoints);
+        NodeTls tls = NodeTls.from(all, NodeFiles.certificates(all, new HostAndPort("127.0.0.1", port)));
+        Sessions sessions = new Sessions(
+                broker,
+                SessionConfig.from(all),
+                tls.peers()::isNode,
+                OtherUsers.NONE,
+                Audit.NONE,
+                SessionPlatform.real());
+        server = GrpcServer.start(GrpcConfig.from(all), broker, sessions, tls);
+        port = server.addresses().get(0).getPort();
+    }
+
+    int port() {
+        return port;
+    }
+
+    void stop() throws IOException {
+        server.close();
+        broker.close();
+    }
+}

@@ -1,0 +1,87 @@
+package io.mq.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+
+/** Stands between a client and a test's server, to lose answers and connections. */
+final class Relay implements AutoCloseable {
+
+    private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Socket> sockets = new ArrayList<>();
+    private final int serverPort;
+    private volatile boolean losesAnswers;
+    private boolean isCut;
+
+    Relay(int serverPort) throws IOException {
+        this.serverPort = serverPort;
+        Future<?> unused = threads.submit(() -> {
+            while (true) {
+                pass(entrance.accept());
+            }
+        });
+    }
+
+    private synchronized void pass(Socket client) throws IOException {
+        if (isCut) {
+            client.close();
+            return;
+        }
+        Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+        sockets.addAll(List.of(client, server));
+        copy(client, server, () -> false);
+        copy(server, client, () -> losesAnswers);
+    }
+
+    private void copy(Socket from, Socket to, BooleanSupplier isLost) {
+        Future<?> unused = threads.submit(() -> {
+            try (to) {
+                to.setTcpNoDelay(true);
+                byte[] bytes = new byte[1 << 16];
+                InputStream in = from.getInputStream();
+                for (int count = in.read(bytes); count > 0; count = in.read(bytes)) {
+                    to.getOutputStream().write(bytes, 0, isLost.getAsBoolean() ? 0 : count);
+                }
+            }
+            return null;
+        });
+    }
+
+    MqClient client() {
+        return MqClient.forAddress("127.0.0.1", entrance.getLocalPort()).build();
+    }
+
+    /** Until the next cut. */
+    void loseAnswers() {
+        losesAnswers = true;
+    }
+
+    /** Ends all connections, and takes none until it is mended. */
+    synchronized void cut() throws IOException {
+        isCut = true;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        losesAnswers = false;
+    }
+
+    synchronized void mend() {
+        isCut = false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        entrance.close();
+        cut();
+        threads.shutdown();
+    }
+}

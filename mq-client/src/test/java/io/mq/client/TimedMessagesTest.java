@@ -1,0 +1,86 @@
+package io.mq.client;
+
+import static io.mq.client.FakeBroker.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class TimedMessagesTest extends WithRealBroker {
+
+    private long scheduled() {
+        return admin.describeTopic(TOPIC).join().scheduled();
+    }
+
+    @Test
+    void scheduledMessageComesWholeWhenItIsDue() {
+        CompletableFuture<LeasedMessage> received = new CompletableFuture<>();
+        work(config(), received::complete);
+
+        producer.schedule(Message.of("later"), Instant.now().plus(HOUR)).join();
+        producer.schedule(Message.of("soon").withKey("k").withHeader("to", "ann"), Duration.ofMillis(200))
+                .join();
+
+        assertThat(received.join().payloadText()).isEqualTo("soon");
+        assertThat(received.join().header("to")).contains("ann");
+        assertThat(received.join().key()).isPresent();
+        assertThat(scheduled()).isOne();
+    }
+
+    @Test
+    void scheduledMessageIsCancelledOnce() {
+        String id = producer.schedule(Message.of("reminder"), Duration.ofDays(1))
+                .join()
+                .scheduleId()
+                .orElseThrow();
+
+        producer.cancel(id).join();
+
+        assertThat(scheduled()).isZero();
+        assertThatThrownBy(producer.cancel(id)::join).hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void closeWaitsForWhatIsBeingScheduled() {
+        CompletableFuture<Scheduled> past =
+                producer.schedule(Message.of("a"), Instant.now().minus(HOUR));
+        CompletableFuture<Scheduled> tooFar = producer.schedule(Message.of("b"), Duration.ofDays(400));
+
+        producer.close();
+
+        assertThat(past).isCompletedWithValue(new Scheduled(0, Optional.empty(), OptionalLong.of(0)));
+        assertThat(tooFar).isCompletedExceptionally();
+        assertThat(producer.bufferedBytes()).isZero();
+        assertThatThrownBy(() -> producer.schedule(Message.of("c"), HOUR))
+                .hasMessageContaining(MqException.CLIENT_CLOSED);
+    }
+
+    @Test
+    void messageExpiresByItsLastTtl() {
+        producer.send(Message.of("short").withTtl(HOUR).withTtl(Duration.ofMillis(1)))
+                .join();
+        producer.send(Message.of("long").withTtl(HOUR)).join();
+        Instant expired = Instant.now().plusMillis(2);
+        soon(() -> assertThat(Instant.now()).isAfter(expired));
+
+        work(config(), message -> {});
+
+        soon(() -> assertThat(settled).containsExactly("long DONE"));
+        assertThat(explain(0).state()).isEqualTo(DeliveryState.EXPIRED);
+        assertThatThrownBy(() -> Message.of("a").withTtl(Duration.ZERO)).hasMessageContaining("1 ms or more");
+    }
+
+    @Test
+    void topicKeepsTtlAndKeepUnsettled() {
+        TopicSettings settings = TopicSettings.NONE.withTtl(HOUR).withKeepUnsettled(true);
+
+        assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), settings).join().settings())
+                .isEqualTo(settings);
+    }
+}

@@ -1,0 +1,104 @@
+package io.mq.client;
+
+import static io.mq.client.FakeBroker.TOPIC;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives each test a broker of its own with a topic of one partition and a queue group, and a client of it. */
+@Timeout(90)
+abstract class WithRealBroker {
+
+    static final String TOPIC = "mails";
+    static final String GROUP = "senders";
+    static final Duration HOUR = Duration.ofHours(1);
+
+    /** Each delivery as {@code payload#attempt}. */
+    final List<String> begun = new CopyOnWriteArrayList<>();
+
+    /** Each settlement as {@code payload STATE} or {@code payload REASON}, with a question mark where it may have counted. */
+    final List<String> settled = new CopyOnWriteArrayList<>();
+
+    RealBroker broker;
+    MqClient client;
+    Admin admin;
+    QueueAdmin queue;
+    Producer producer;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new RealBroker(directory);
+        broker.start();
+        client = MqClient.forAddress("127.0.0.1", broker.port()).build();
+        admin = client.admin();
+        admin.createTopic(TOPIC, 1).join();
+        admin.alterGroup(
+                        GROUP,
+                        GroupSettings.QUEUE.withBackoff(Duration.ofMillis(10)).withBrakePercent(100))
+                .join();
+        queue = admin.queue(TOPIC, GROUP);
+        producer = client.producer(TOPIC);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        broker.stop();
+    }
+
+    /** What a payload has before a colon is its key. */
+    void publish(String... payloads) {
+        Stream.of(payloads)
+                .map(text -> text.contains(":")
+                        ? Message.of(text).withKey(text.substring(0, text.indexOf(':')))
+                        : Message.of(text))
+                .map(producer::send)
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    WorkerConfig.Builder config() {
+        return WorkerConfig.group(GROUP, TOPIC)
+                .settlementListener((message, state, failure) -> settled.add(message.payloadText() + " "
+                        + (failure == null ? state : failure.reason() + (failure.isOutcomeUnknown() ? "?" : ""))));
+    }
+
+    QueueWorker work(WorkerConfig.Builder config, QueueListener listener) {
+        return work(client, config, listener);
+    }
+
+    QueueWorker work(MqClient by, WorkerConfig.Builder config, QueueListener listener) {
+        return by.worker(config.build(), message -> {
+            begun.add(message.payloadText() + "#" + message.attempt());
+            listener.onMessage(message);
+        });
+    }
+
+    QueueFigures figures() {
+        return queue.figures().join().orElseThrow();
+    }
+
+    Explanation explain(long offset) {
+        return admin.explain(TOPIC, GROUP, at(offset)).join();
+    }
+
+    static MessagePlace at(long offset) {
+        return new MessagePlace(0, offset);
+    }
+
+    static void soon(org.awaitility.core.ThrowingRunnable assertion) {
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(20))
+                .untilAsserted(assertion);
+    }
+}
