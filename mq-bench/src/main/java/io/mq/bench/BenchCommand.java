@@ -3,6 +3,7 @@ package io.mq.bench;
 import io.mq.bench.echo.StreamCommand;
 import io.mq.bench.echo.UnaryCommand;
 import io.mq.bench.groups.ClustersCommand;
+import io.mq.bench.groups.DeliveryCommand;
 import io.mq.bench.groups.GroupsCommand;
 import io.mq.bench.groups.MembersCommand;
 import io.mq.bench.latency.LatencyCommand;
@@ -12,10 +13,13 @@ import io.mq.bench.load.ProduceCommand;
 import io.mq.bench.micro.MicroCommand;
 import io.mq.bench.neighbours.NeighboursCommand;
 import io.mq.bench.peers.PeersCommand;
+import io.mq.bench.peers.QueuesCommand;
 import io.mq.bench.peers.chart.ChartCommand;
 import io.mq.bench.scale.ScaleCommand;
 import io.mq.bench.security.SecuredStartCommand;
 import io.mq.bench.security.SecurityCommand;
+import io.mq.bench.state.DelayedCommand;
+import io.mq.bench.state.GapsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +42,11 @@ import picocli.CommandLine.Option;
             GroupsCommand.class,
             MembersCommand.class,
             ClustersCommand.class,
+            DeliveryCommand.class,
             PeersCommand.class,
+            QueuesCommand.class,
+            GapsCommand.class,
+            DelayedCommand.class,
             ChartCommand.class,
             MicroCommand.class
         },

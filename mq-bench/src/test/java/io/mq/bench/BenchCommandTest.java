@@ -36,6 +36,10 @@ class BenchCommandTest {
         "latency, --rate, 0",
         "scale, --partitions, 1",
         "scale, --subscriptions, 1",
+        "queues, --runs, 0",
+        "queue-state, --messages, 1",
+        "delayed, --batch, 0",
+        "delivery, --rounds, 0",
         "peers, --runs, 0"
     })
     void aNumberThatMakesNoRunIsRefused(String name, String option, String value) {

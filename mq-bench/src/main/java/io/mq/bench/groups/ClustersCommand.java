@@ -119,7 +119,7 @@ public final class ClustersCommand implements Callable<Integer> {
                 Median.of(reference.stream().map(figure).toList()));
     }
 
-    private static Map<String, Object> beside(double measured, double reference) {
+    static Map<String, Object> beside(double measured, double reference) {
         return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", measured / reference));
     }
 

@@ -25,6 +25,10 @@ record RunPlan(
         List<String> tuning,
         Path directory) {
 
+    boolean hasQueues() {
+        return workloads.stream().anyMatch(Workload::isOfQueue);
+    }
+
     Effort effort() {
         return Effort.of(isQuick, topology.nodes());
     }

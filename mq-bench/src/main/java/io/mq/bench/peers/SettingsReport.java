@@ -3,12 +3,15 @@ package io.mq.bench.peers;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.Effort;
+import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What the figures were measured with. */
@@ -21,18 +24,28 @@ final class SettingsReport {
     static void print(RunPlan plan, PrintStream out) throws IOException {
         out.println("all brokers");
         out.printf(LINE, "machine", machine(plan));
-        out.printf(LINE, "load", load(plan.topology()));
+        out.printf(LINE, "load", load(plan));
         out.printf(LINE, "client JVM", clientJvm() + ", a new one for each broker and run");
         out.printf(LINE, "runs", runs(plan));
         for (Peer broker : plan.brokers()) {
             out.printf("%s %s%n", broker.name(), broker.version());
             out.printf(LINE, "durability", broker.durability(plan.topology()));
-            for (Map.Entry<String, String> setting :
-                    broker.settings(plan.topology()).entrySet()) {
+            for (Map.Entry<String, String> setting : settings(broker, plan).entrySet()) {
                 out.printf(LINE, setting.getKey(), setting.getValue());
             }
         }
         out.println();
+    }
+
+    private static Map<String, String> settings(Peer broker, RunPlan plan) {
+        Map<String, String> settings = new LinkedHashMap<>(broker.settings(plan.topology()));
+        if (plan.workloads().stream().allMatch(Workload::isOfQueue)) {
+            settings.keySet().removeIf(subject -> !subject.startsWith("server"));
+        }
+        if (plan.hasQueues()) {
+            settings.putAll(new TreeMap<>(broker.queueSettings()));
+        }
+        return settings;
     }
 
     private static String machine(RunPlan plan) throws IOException {
@@ -45,8 +58,10 @@ final class SettingsReport {
                         Files.getFileStore(plan.directory()).type());
     }
 
-    private static String load(Topology topology) {
-        String load = "one producer, one consumer, one topic of one partition";
+    private static String load(RunPlan plan) {
+        Topology topology = plan.topology();
+        String load = "one producer, %s, one topic of one partition"
+                .formatted(plan.hasQueues() ? "workers with a connection each, 100 B without keys" : "one consumer");
         return topology.isCluster()
                 ? "%s and %d copies; each broker has %d nodes, and clients are given the addresses of all"
                         .formatted(load, topology.nodes(), topology.nodes())

@@ -6,6 +6,7 @@ import com.google.protobuf.ExtensionRegistryLite;
 import io.mq.batch.Record;
 import io.mq.proto.RecordBatch;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,9 +17,14 @@ public final class SingleMessage {
 
     /** Without a producer's number, so that it may be sent again and again. */
     public static RecordBatch batch(ByteString payload) {
+        return repeated(payload, 1);
+    }
+
+    /** The same with the message so many times. */
+    public static RecordBatch repeated(ByteString payload, int times) {
         Record message = new Record(Optional.empty(), payload.asReadOnlyByteBuffer(), List.of());
         CodedInputStream in = CodedInputStream.newInstance(
-                io.mq.batch.RecordBatch.of(List.of(message)).bytes());
+                io.mq.batch.RecordBatch.of(Collections.nCopies(times, message)).bytes());
         RecordBatch.Builder batch = RecordBatch.newBuilder();
         try {
             // A batch is encoded as a field of another message: its tag comes first.

@@ -16,6 +16,19 @@ public final class Acknowledgements {
         acknowledged.increment();
     }
 
+    public void acknowledged(int messages) {
+        acknowledged.add(messages);
+    }
+
+    /** @param cause null where the message was acknowledged */
+    public void answered(Throwable cause) {
+        if (cause == null) {
+            acknowledged();
+        } else {
+            failed(cause);
+        }
+    }
+
     public void failed(Throwable cause) {
         if (failure == null) {
             failure = cause;

@@ -5,6 +5,15 @@ import java.nio.ByteBuffer;
 /** Hears of what a consumer receives, on one thread, in order. */
 public interface Deliveries {
 
+    /** For loads that count something else. */
+    Deliveries IGNORED = new Deliveries() {
+        @Override
+        public void delivered(long head) {}
+
+        @Override
+        public void failed(Throwable cause) {}
+    };
+
     /** @param head the first 8 bytes of the payload, big endian */
     void delivered(long head);
 

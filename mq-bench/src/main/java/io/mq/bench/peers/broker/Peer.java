@@ -21,6 +21,11 @@ public interface Peer {
     /** What differs from the defaults of the broker and of its clients, by what it applies to, in the order to print. */
     Map<String, String> settings(Topology topology);
 
+    /** The same for work on single messages; empty unless {@link #connect} gives a {@link QueueClient}. */
+    default Map<String, String> queueSettings() {
+        return Map.of();
+    }
+
     /** Why it cannot run on this machine, and what would help; empty where it can. */
     default Optional<String> absence() {
         return Optional.empty();

@@ -4,6 +4,9 @@ package io.mq.bench.peers.broker;
 public enum PublishMode {
     /** For throughput: batches as the broker's documentation recommends them. */
     BATCHED,
+
+    /** For workers: where a broker hands them whole batches, those hold about {@link QueueClient#PREFETCH} messages of 100 B. */
+    JOBS,
     /** Each message by itself, {@link #SINGLES_IN_FLIGHT} unacknowledged at the most. */
     SINGLE,
     /** For latency: no message waits for others. */

@@ -20,11 +20,7 @@ public final class Window {
 
     /** @param failure null where the message was acknowledged */
     public void leave(Throwable failure) {
-        if (failure == null) {
-            acknowledgements.acknowledged();
-        } else {
-            acknowledgements.failed(failure);
-        }
+        acknowledgements.answered(failure);
         free.release();
     }
 }

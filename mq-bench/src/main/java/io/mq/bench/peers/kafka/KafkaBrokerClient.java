@@ -1,21 +1,26 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.Acknowledgements;
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Deliveries;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
+import io.mq.bench.peers.broker.QueueClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** An application with Kafka's Java clients. */
-final class KafkaBrokerClient implements BrokerClient {
+final class KafkaBrokerClient implements QueueClient {
 
     private static final int PARTITIONS = 1;
 
@@ -30,15 +35,20 @@ final class KafkaBrokerClient implements BrokerClient {
 
     @Override
     public void createTopic(String topic) throws IOException {
+        administer(
+                "create the topic",
+                admin -> admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) addresses.size())))
+                        .all());
+    }
+
+    private void administer(String what, Function<Admin, Future<Void>> call) throws IOException {
         try (Admin admin = Admin.create(properties(Map.of()))) {
-            admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) addresses.size())))
-                    .all()
-                    .get();
+            call.apply(admin).get();
         } catch (ExecutionException e) {
-            throw new IOException("Kafka did not create the topic: " + e.getCause(), e);
+            throw new IOException("Kafka did not %s: %s".formatted(what, e.getCause()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while Kafka created a topic", e);
+            throw new IOException("interrupted while Kafka was to " + what, e);
         }
     }
 
@@ -53,6 +63,23 @@ final class KafkaBrokerClient implements BrokerClient {
     @Override
     public Closeable consume(String topic, Deliveries deliveries) {
         return KafkaReader.start(topic, properties(KafkaSettings.CONSUMER), deliveries);
+    }
+
+    @Override
+    public Closeable work(String topic, String group, int workers, Deliveries deliveries, Acknowledgements confirmed)
+            throws IOException {
+        AlterConfigOp oldest =
+                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+        administer(
+                "set where the group begins",
+                admin -> admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(oldest)))
+                        .all());
+        Map<String, Object> properties = properties(KafkaSettings.WORKER);
+        properties.put("group.id", group);
+        ShareWorkers started = new ShareWorkers(deliveries, confirmed);
+        started.start(topic, properties, workers);
+        return started;
     }
 
     private Map<String, Object> properties(Map<String, String> settings) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.AppInfoParser;
 
@@ -78,6 +79,18 @@ public final class KafkaPeer implements Peer {
                                 .formatted(PublishMode.SINGLES_IN_FLIGHT));
         settings.put("e2e", producer(PublishMode.PROMPT));
         return settings;
+    }
+
+    @Override
+    public Map<String, String> queueSettings() {
+        return Map.of(
+                "backlog",
+                producer(PublishMode.JOBS),
+                "queue-e2e",
+                producer(PublishMode.PROMPT),
+                "worker",
+                print(new TreeMap<>(KafkaSettings.WORKER))
+                        + "; acks go with the next poll and count in the commit callback");
     }
 
     private String server(Topology topology) {

@@ -33,6 +33,14 @@ final class KafkaServer {
             // As is advised for three copies: https://kafka.apache.org/documentation/#topicconfigs_min.insync.replicas
             settings.put("min.insync.replicas", "2");
         }
+        settings.put("share.coordinator.state.topic.replication.factor", Integer.toString(topology.nodes()));
+        settings.put("share.coordinator.state.topic.min.isr", topology.isCluster() ? "2" : "1");
+        // The most that Kafka allows: with the default of 2000, four workers would hold all that a partition hands out.
+        settings.put("group.share.partition.max.record.locks", "10000");
+        settings.put("group.share.max.partition.max.record.locks", "10000");
+        // A worker hears of its partition by a heartbeat, and all are to work when the clock starts.
+        settings.put("group.share.heartbeat.interval.ms", "1000");
+        settings.put("group.share.min.heartbeat.interval.ms", "1000");
         if (isForced) {
             settings.put("log.flush.interval.messages", "1");
         }

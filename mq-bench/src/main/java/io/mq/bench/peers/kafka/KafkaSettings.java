@@ -1,6 +1,7 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.PublishMode;
+import io.mq.bench.peers.broker.QueueClient;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,13 @@ final class KafkaSettings {
 
     /** Reading needs nothing: with a backlog every fetch is as large as the defaults allow. */
     static final Map<String, String> CONSUMER = Map.of("enable.auto.commit", "false");
+
+    /** Each message is acknowledged by itself. */
+    static final Map<String, String> WORKER = Map.of(
+            "share.acknowledgement.mode", "explicit", "max.poll.records", Integer.toString(QueueClient.PREFETCH));
+
+    /** What a payload of 100 B takes in a batch. */
+    private static final int JOB_BYTES = 110;
 
     /** Settings that a run depends on, and which cannot be replaced. */
     private static final Set<String> FIXED = Set.of(
@@ -42,6 +50,10 @@ final class KafkaSettings {
             settings.put("linger.ms", "10");
             // As Kafka's authors measured it: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
             settings.put("buffer.memory", "67108864");
+        } else if (mode == PublishMode.JOBS) {
+            // A share consumer acquires whole batches, also beyond max.poll.records.
+            settings.put("batch.size", Integer.toString(QueueClient.PREFETCH * JOB_BYTES));
+            settings.put("linger.ms", "10");
         } else {
             // https://docs.confluent.io/cloud/current/client-apps/optimizing/latency.html; 5 by default since 4.0.
             settings.put("linger.ms", "0");

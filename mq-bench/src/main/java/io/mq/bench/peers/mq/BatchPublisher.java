@@ -18,13 +18,7 @@ final class BatchPublisher implements Publisher {
     BatchPublisher(String topic, MqClient client, Acknowledgements acknowledgements) {
         this.client = client;
         this.producer = client.producer(ProducerConfig.builder(topic).build());
-        this.callback = (published, failure) -> {
-            if (failure == null) {
-                acknowledgements.acknowledged();
-            } else {
-                acknowledgements.failed(failure);
-            }
-        };
+        this.callback = (published, failure) -> acknowledgements.answered(failure);
     }
 
     @Override

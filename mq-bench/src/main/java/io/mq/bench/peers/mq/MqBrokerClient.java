@@ -1,17 +1,18 @@
 package io.mq.bench.peers.mq;
 
 import io.mq.bench.peers.broker.Acknowledgements;
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Deliveries;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
+import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.server.Endpoint;
 import io.mq.client.MqClient;
 import java.io.Closeable;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** An application of mq. */
-final class MqBrokerClient implements BrokerClient {
+final class MqBrokerClient implements QueueClient {
 
     private static final int PARTITIONS = 1;
 
@@ -38,6 +39,14 @@ final class MqBrokerClient implements BrokerClient {
     @Override
     public Closeable consume(String topic, Deliveries deliveries) {
         return BatchReader.start(topic, client(), deliveries);
+    }
+
+    @Override
+    public Closeable work(String topic, String group, int workers, Deliveries deliveries, Acknowledgements confirmed) {
+        QueueWorkers started =
+                new QueueWorkers(Stream.generate(this::client).limit(workers).toList());
+        started.start(topic, group, deliveries, confirmed);
+        return started;
     }
 
     private MqClient client() {

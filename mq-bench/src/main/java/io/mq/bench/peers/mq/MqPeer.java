@@ -4,6 +4,7 @@ import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Leftovers;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
+import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.system.process.ServerOptions;
@@ -59,6 +60,15 @@ public final class MqPeer implements Peer {
                 "unary Publish to the first node, %,d in flight".formatted(PublishMode.SINGLES_IN_FLIGHT));
         settings.put("e2e", "mq-client, all defaults, without a group");
         return settings;
+    }
+
+    @Override
+    public Map<String, String> queueSettings() {
+        return Map.of(
+                "publish",
+                "mq-client, all defaults",
+                "worker",
+                "mq-client, prefetch %d, one thread".formatted(QueueClient.PREFETCH));
     }
 
     @Override

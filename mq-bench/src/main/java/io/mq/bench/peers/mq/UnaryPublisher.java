@@ -2,7 +2,6 @@ package io.mq.bench.peers.mq;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
@@ -10,7 +9,6 @@ import io.mq.bench.peers.broker.Window;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.proto.PublishRequest;
-import io.mq.proto.PublishResponse;
 
 /** One call per message. */
 final class UnaryPublisher implements Publisher {
@@ -35,27 +33,11 @@ final class UnaryPublisher implements Publisher {
                         .setTopic(topic)
                         .setPayload(UnsafeByteOperations.unsafeWrap(payload))
                         .build(),
-                new Answer());
+                new WindowAnswer<>(window));
     }
 
     @Override
     public void close() {
         channel.shutdownNow();
-    }
-
-    private final class Answer implements StreamObserver<PublishResponse> {
-
-        @Override
-        public void onNext(PublishResponse response) {
-            window.leave(null);
-        }
-
-        @Override
-        public void onError(Throwable t) {
-            window.leave(t);
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }

@@ -28,15 +28,16 @@ final class ConsumeLoad implements Load {
     @Override
     public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
         long messages = effort.storedMessages(bytes);
-        store(client, topic, messages);
+        store(client, topic, PublishMode.BATCHED, messages, bytes);
         passes(client, topic, messages, effort.warmUp().toNanos());
         return List.of(passes(client, topic, messages, effort.measured().toNanos()));
     }
 
-    private void store(BrokerClient client, String topic, long messages) throws IOException, InterruptedException {
+    static void store(BrokerClient client, String topic, PublishMode mode, long messages, int bytes)
+            throws IOException, InterruptedException {
         Acknowledgements acknowledgements = new Acknowledgements();
         byte[] payload = Payloads.random(bytes);
-        try (Publisher publisher = client.publisher(topic, PublishMode.BATCHED, acknowledgements)) {
+        try (Publisher publisher = client.publisher(topic, mode, acknowledgements)) {
             for (long i = 0; i < messages; i++) {
                 publisher.publish(payload);
             }

@@ -3,6 +3,7 @@ package io.mq.bench.peers.workload;
 import io.mq.bench.pace.DueTime;
 import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.peers.broker.BrokerClient;
+import io.mq.bench.peers.broker.Deliveries;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
 import java.io.Closeable;
@@ -15,7 +16,7 @@ import org.HdrHistogram.Histogram;
  * From publishing to delivery at a fixed rate. Each message carries the moment at which it was due, not at which it was
  * sent, so a broker that stalls is charged for all that it kept waiting (no coordinated omission).
  */
-final class EndToEndLoad implements Load {
+class EndToEndLoad implements Load {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -40,14 +41,25 @@ final class EndToEndLoad implements Load {
     public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
         long warmUp = messages(effort.warmUp());
         long measured = messages(effort.measured());
-        Delays delays = new Delays(warmUp, measured);
+        Delays delays = new Delays(probes() + warmUp, measured);
         Acknowledgements acknowledgements = new Acknowledgements();
         try (Publisher publisher = client.publisher(topic, PublishMode.PROMPT, acknowledgements);
-                Closeable consumer = client.consume(topic, delays)) {
+                Closeable consumer = consume(client, topic, delays, publisher)) {
             publish(publisher, warmUp + measured, acknowledgements);
             Histogram histogram = delays.await(PATIENCE);
             return List.of(millis(histogram, 50), millis(histogram, 99), millis(histogram, 99.9));
         }
+    }
+
+    /** Starts whoever receives the messages. */
+    Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)
+            throws IOException, InterruptedException {
+        return client.consume(topic, deliveries);
+    }
+
+    /** How many messages {@link #consume} publishes. */
+    int probes() {
+        return 0;
     }
 
     private long messages(Duration duration) {

@@ -13,6 +13,11 @@ interface Load {
 
     Measure measure();
 
+    /** Whether it needs a client that has queues. */
+    default boolean isOfQueue() {
+        return false;
+    }
+
     /** @param topic there and empty */
     List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException;
 }

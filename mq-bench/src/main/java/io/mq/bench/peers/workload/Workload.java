@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What is measured on each broker: one producer, one consumer, one topic of one partition. */
+/** What is measured on each broker: one producer, one consumer or some workers, one topic of one partition. */
 public enum Workload {
     PUBLISH_100B("publish-100B", new PublishLoad(PublishMode.BATCHED, 100)),
     PUBLISH_1KIB("publish-1KiB", new PublishLoad(PublishMode.BATCHED, 1024)),
@@ -17,7 +17,11 @@ public enum Workload {
     CONSUME_1KIB("consume-1KiB", new ConsumeLoad(1024)),
     UNARY_PUBLISH("unary-publish", new PublishLoad(PublishMode.SINGLE, 100)),
     E2E_1000("e2e-1000", new EndToEndLoad(1000, 100)),
-    E2E_500("e2e-500", new EndToEndLoad(500, 100));
+    E2E_500("e2e-500", new EndToEndLoad(500, 100)),
+    ACKS_1("acks-1", new AckLoad(1)),
+    ACKS_10("acks-10", new AckLoad(10)),
+    ACKS_100("acks-100", new AckLoad(100)),
+    QUEUE_E2E_500("queue-e2e-500", new QueueEndToEndLoad(500, 100));
 
     private static final String WARM_UP = "warm-up";
     private static final int WARM_UP_BYTES = 100;
@@ -46,6 +50,11 @@ public enum Workload {
         return Arrays.stream(values())
                 .filter(workload -> workload.label.equals(label))
                 .findFirst();
+    }
+
+    /** Whether workers settle single messages in it. */
+    public boolean isOfQueue() {
+        return load.isOfQueue();
     }
 
     public Measure measure() {

@@ -1,0 +1,111 @@
+package io.mq.bench.groups;
+
+import io.mq.bench.compare.Comparison;
+import io.mq.bench.compare.Comparison.Medians;
+import io.mq.bench.compare.Comparison.Side;
+import io.mq.bench.compare.Median;
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.server.OwnServer;
+import io.mq.client.ProducerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What a version costs log groups on one node. */
+@Command(
+        name = "delivery",
+        description = {
+            "Delivery to log groups on one node, in turns with a node of another version: of full batches,",
+            "and of batches of 1 KiB, where the server's work for each batch shows."
+        },
+        sortOptions = false)
+public final class DeliveryCommand implements Callable<Integer> {
+
+    private static final int MESSAGES = 500_000;
+    private static final int BYTES = 100;
+    private static final int GROUPS = 2;
+    private static final int FULL_BATCH_BYTES = 512 << 10;
+    private static final int SMALL_BATCH_BYTES = 1 << 10;
+    private static final Duration TURN = Duration.ofSeconds(1);
+
+    /** Both servers compile their code for so long. */
+    private static final int WARM_UP_ROUNDS = 5;
+
+    @Option(
+            names = "--beside",
+            paramLabel = "JAR",
+            description = "The other server. Default: this version's, which shows the noise.")
+    private Optional<Path> beside = Optional.empty();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Of a second on each server. Default: 25.")
+    private int rounds = 25;
+
+    @Option(names = "--quick", description = "Two rounds with a tenth of the messages.")
+    private boolean isQuick;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (beside.isPresent() && !Files.isRegularFile(beside.get())) {
+            throw new IOException(
+                    "--beside %s is no file; name the mq-server.jar of another version".formatted(beside.get()));
+        }
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("workload", "delivery");
+        try (OwnServer reference = OwnServer.start(beside);
+                OwnServer measured = OwnServer.start(Optional.empty())) {
+            figures.put("full_batches_delivered_per_s", compare(measured, reference, FULL_BATCH_BYTES));
+            figures.put("small_batches_delivered_per_s", compare(measured, reference, SMALL_BATCH_BYTES));
+        }
+        output.print(figures, System.out);
+        return 0;
+    }
+
+    private Map<String, Object> compare(OwnServer measured, OwnServer reference, int batchBytes)
+            throws IOException, InterruptedException {
+        Side ours = side("measured", measured, batchBytes);
+        Side theirs = side("reference", reference, batchBytes);
+        if (!isQuick) {
+            new Comparison(ours, theirs, line -> {}).run(WARM_UP_ROUNDS);
+        }
+        Medians medians = new Comparison(ours, theirs, output.progress(System.out)).run(isQuick ? 2 : rounds);
+        return ClustersCommand.beside(medians.measured(), medians.reference());
+    }
+
+    private Side side(String name, OwnServer server, int batchBytes) {
+        Backlog backlog = new Backlog(
+                ProducerConfig.builder("bench-" + batchBytes)
+                        .batchBytesMax(batchBytes)
+                        .build(),
+                number -> server.endpoint().client());
+        backlog.publish(isQuick ? MESSAGES / 10 : MESSAGES, BYTES);
+        return new Side(name, () -> {
+            List<Double> rates = new ArrayList<>();
+            long start = System.nanoTime();
+            do {
+                rates.add(backlog.deliver(GROUPS));
+            } while (System.nanoTime() - start < TURN.toNanos());
+            return Median.of(rates);
+        });
+    }
+}

@@ -1,0 +1,157 @@
+package io.mq.bench.peers;
+
+import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.peers.chart.PeersChart;
+import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.server.Directories;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What the commands have in common that run workloads on mq and on its peers in turn. */
+abstract class SideBySideCommand implements Callable<Integer> {
+
+    @Option(names = "--quick", description = "Once, with short measurements: under three minutes in all.")
+    private boolean isQuick;
+
+    @Option(
+            names = "--cluster",
+            description =
+                    "Three nodes of each on this machine, three copies of each message, an acknowledgement when two"
+                            + " have it at least.")
+    private boolean isCluster;
+
+    @Mixin
+    private Tuning tuning;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Where the brokers keep their data meanwhile; created where it is missing."
+                    + " Default: the directory for temporary files.")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(
+            names = "--chart",
+            paramLabel = "FILE",
+            description = "Draw the results as SVG too: a panel for each workload, a bar for each broker.")
+    private Path chart;
+
+    @Option(names = "--json", description = "Print one line of JSON for each workload and broker.")
+    private boolean isJsonWanted;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    @Spec
+    private CommandSpec spec;
+
+    abstract int runs(boolean isQuick);
+
+    abstract List<Workload> workloads(Topology topology);
+
+    /** By name. */
+    abstract List<String> peers();
+
+    @Override
+    public Integer call() throws Exception {
+        PrintStream comments = isJsonWanted ? System.err : System.out;
+        requireValidTuning();
+        requireWritableChart();
+        Path existing = existingDirectory();
+        Topology topology = isCluster ? Topology.CLUSTER : Topology.ALONE;
+        List<Peer> brokers = present(workloads(topology).stream().anyMatch(Workload::isOfQueue), comments);
+        RunPlan plan = new RunPlan(
+                runs(isQuick), brokers, topology, workloads(topology), isQuick, tuning.arguments(), existing);
+        SettingsReport.print(plan, comments);
+        try (Leftovers leftovers = Leftovers.untilExit()) {
+            Results results = results(plan, leftovers);
+            String lines = JsonLines.of(results, brokers, topology);
+            System.out.print(isJsonWanted ? lines : ResultTable.of(results, brokers));
+            if (chart != null) {
+                Files.writeString(chart, PeersChart.of(lines.lines().toList()));
+            }
+            return 0;
+        }
+    }
+
+    private Results results(RunPlan plan, Leftovers leftovers) throws IOException {
+        Progress progress = new Progress(isJsonWanted);
+        try {
+            return new PeersRun(plan, leftovers, progress).run();
+        } catch (IOException e) {
+            progress.clear();
+            if (leftovers.isOver()) {
+                // After Ctrl-C the failure is only that the processes were ended. System.exit waits for the clean-up.
+                System.exit(1);
+            }
+            throw e;
+        }
+    }
+
+    private void requireValidTuning() {
+        try {
+            tuning.requireValid();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--kafka-producer: %s; see https://kafka.apache.org/documentation/#producerconfigs"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Checks this before the run, which may take half an hour. */
+    private void requireWritableChart() {
+        if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--chart %s cannot be written; name a file in a directory that is there".formatted(chart));
+        }
+    }
+
+    private static Path parent(Path file) {
+        return file.toAbsolutePath().getParent();
+    }
+
+    private Path existingDirectory() {
+        try {
+            return Directories.create(directory);
+        } catch (IOException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--data-dir %s cannot be used: %s; name a directory, there or not, on a disk with room"
+                            .formatted(directory, e.getMessage()),
+                    e);
+        }
+    }
+
+    private List<Peer> present(boolean needsQueues, PrintStream comments) {
+        List<Peer> present = new ArrayList<>(List.of(Peers.MQ));
+        List<Peer> tuned = tuning.peers();
+        for (String name : peers()) {
+            Peer peer = Peers.find(name, tuned).orElseThrow();
+            Optional<String> absence = needsQueues && peer.queueSettings().isEmpty()
+                    ? Optional.of("this program has no queue workers for it")
+                    : peer.absence();
+            if (absence.isEmpty()) {
+                present.add(peer);
+            } else {
+                comments.printf("%s is skipped: %s%n", peer.name(), absence.get());
+            }
+        }
+        return present;
+    }
+}

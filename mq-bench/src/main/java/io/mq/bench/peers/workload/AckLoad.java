@@ -1,0 +1,70 @@
+package io.mq.bench.peers.workload;
+
+import io.mq.bench.peers.broker.Acknowledgements;
+import io.mq.bench.peers.broker.BrokerClient;
+import io.mq.bench.peers.broker.Deliveries;
+import io.mq.bench.peers.broker.PublishMode;
+import io.mq.bench.peers.broker.QueueClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Workers that share a backlog and do nothing but acknowledge; what counts is what the broker has confirmed. Where the
+ * backlog ends before the time does, a new group goes through it again.
+ */
+final class AckLoad implements Load {
+
+    private static final int BYTES = 100;
+    private static final long SAMPLE_MILLIS = 10;
+
+    /** The clock stands during so many messages at either end of a pass, while workers come and run dry. */
+    private static final long EDGE_MESSAGES = 50_000;
+
+    private final int workers;
+
+    AckLoad(int workers) {
+        this.workers = workers;
+    }
+
+    @Override
+    public Measure measure() {
+        return Measure.THROUGHPUT;
+    }
+
+    @Override
+    public boolean isOfQueue() {
+        return true;
+    }
+
+    @Override
+    public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
+        long messages = effort.storedMessages(BYTES);
+        ConsumeLoad.store(client, topic, PublishMode.JOBS, messages, BYTES);
+        SampledRate rate = new SampledRate(effort.warmUp(), effort.measured());
+        for (int pass = 0; !rate.isComplete(); pass++) {
+            Acknowledgements confirmed = new Acknowledgements();
+            try (Closeable group =
+                    ((QueueClient) client).work(topic, topic + "-" + pass, workers, Deliveries.IGNORED, confirmed)) {
+                confirmed.await(EDGE_MESSAGES, PATIENCE);
+                sample(confirmed, messages - EDGE_MESSAGES, rate);
+            }
+        }
+        return List.of(rate.perSecond());
+    }
+
+    private static void sample(Acknowledgements confirmed, long countMax, SampledRate rate)
+            throws IOException, InterruptedException {
+        long count = confirmed.count();
+        long nanos = System.nanoTime();
+        while (count < countMax && !rate.isComplete()) {
+            Thread.sleep(SAMPLE_MILLIS);
+            confirmed.check();
+            long more = confirmed.count() - count;
+            long passed = System.nanoTime() - nanos;
+            rate.add(more, passed);
+            count += more;
+            nanos += passed;
+        }
+    }
+}

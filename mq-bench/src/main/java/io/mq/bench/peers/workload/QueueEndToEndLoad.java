@@ -1,0 +1,42 @@
+package io.mq.bench.peers.workload;
+
+import io.mq.bench.peers.broker.Acknowledgements;
+import io.mq.bench.peers.broker.BrokerClient;
+import io.mq.bench.peers.broker.Deliveries;
+import io.mq.bench.peers.broker.Publisher;
+import io.mq.bench.peers.broker.QueueClient;
+import java.io.Closeable;
+import java.io.IOException;
+
+/** From publishing to one worker, which acknowledges each message. */
+final class QueueEndToEndLoad extends EndToEndLoad {
+
+    QueueEndToEndLoad(int rate, int bytes) {
+        super(rate, bytes);
+    }
+
+    @Override
+    public boolean isOfQueue() {
+        return true;
+    }
+
+    /** Waits until a first message has gone through: to join a group may take longer than the warm-up. */
+    @Override
+    Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)
+            throws IOException, InterruptedException {
+        Acknowledgements confirmed = new Acknowledgements();
+        Closeable worker = ((QueueClient) client).work(topic, topic, 1, deliveries, confirmed);
+        publisher.publish(new byte[Long.BYTES]);
+        confirmed.await(1, PATIENCE);
+        return () -> {
+            try (worker) {
+                confirmed.check();
+            }
+        };
+    }
+
+    @Override
+    int probes() {
+        return 1;
+    }
+}

@@ -1,0 +1,34 @@
+package io.mq.bench.peers.workload;
+
+import java.time.Duration;
+
+/** A rate from stretches of time that need not touch each other, of which the first are the warm-up. */
+final class SampledRate {
+
+    private final long nanosMin;
+    private long warmUpNanosLeft;
+    private long nanos;
+    private long count;
+
+    SampledRate(Duration warmUp, Duration measured) {
+        this.warmUpNanosLeft = warmUp.toNanos();
+        this.nanosMin = measured.toNanos();
+    }
+
+    void add(long events, long stretchNanos) {
+        if (warmUpNanosLeft > 0) {
+            warmUpNanosLeft -= stretchNanos;
+        } else {
+            count += events;
+            nanos += stretchNanos;
+        }
+    }
+
+    boolean isComplete() {
+        return nanos >= nanosMin;
+    }
+
+    double perSecond() {
+        return count / (nanos / 1e9);
+    }
+}

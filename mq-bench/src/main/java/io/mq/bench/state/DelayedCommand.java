@@ -1,0 +1,90 @@
+package io.mq.bench.state;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.peers.broker.Acknowledgements;
+import io.mq.bench.peers.broker.Window;
+import io.mq.bench.peers.mq.WindowAnswer;
+import io.mq.bench.server.Endpoint;
+import io.mq.bench.wire.SingleMessage;
+import io.mq.client.Admin;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishBatchRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** What messages cost that are not due yet. */
+@Command(
+        name = "delayed",
+        description = {
+            "Messages of 100 B that are scheduled for times all over the next day:",
+            "the heap, the time to count them, and the restart after kill -9."
+        },
+        sortOptions = false)
+public final class DelayedCommand extends StateCommand {
+
+    private static final Duration SPREAD = Duration.ofDays(1);
+
+    /** Due times come in no order, and in the same one in each run. */
+    private static final long SEED = 1;
+
+    /** Enough calls to share an fsync. */
+    private static final int IN_FLIGHT = 32;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Messages that share a call and a due time. Default: 100.")
+    private int batch = 100;
+
+    public DelayedCommand() {
+        super(5_000_000);
+    }
+
+    @Override
+    void fill(Endpoint server, int count) throws IOException, InterruptedException {
+        ManagedChannel channel = server.connect();
+        try {
+            var stub =
+                    MessageQueueServiceGrpc.newStub(channel).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            Acknowledgements stored = new Acknowledgements();
+            Window window = new Window(IN_FLIGHT, stored);
+            Random random = new Random(SEED);
+            long calls = 0;
+            for (int left = count; left > 0; left -= batch) {
+                window.enter();
+                stored.check();
+                stub.publishBatch(request(Math.min(left, batch), random), new WindowAnswer<>(window));
+                calls++;
+            }
+            stored.await(calls, PATIENCE);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static PublishBatchRequest request(int messages, Random random) {
+        long seconds = DELAY.toSeconds() + random.nextLong(SPREAD.toSeconds());
+        return PublishBatchRequest.newBuilder()
+                .setTopic(TOPIC)
+                .setBatch(SingleMessage.repeated(ByteString.copyFrom(new byte[BYTES]), messages))
+                .setDelay(com.google.protobuf.Duration.newBuilder().setSeconds(seconds))
+                .build();
+    }
+
+    @Override
+    Map<String, Object> count(Admin admin, int count) throws IOException {
+        long scheduled = admin.describeTopic(TOPIC).join().scheduled();
+        if (scheduled != count) {
+            throw new IOException("%,d messages were scheduled, but the server counts %,d".formatted(count, scheduled));
+        }
+        return Map.of("scheduled", scheduled);
+    }
+}

@@ -1,0 +1,129 @@
+package io.mq.bench.state;
+
+import io.mq.bench.compare.Median;
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.server.Endpoint;
+import io.mq.bench.server.OwnServer;
+import io.mq.client.MqClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures a node when it is empty, when it is filled, and after kill -9. */
+abstract class StateCommand implements Callable<Integer> {
+
+    static final String TOPIC = "bench-state";
+    static final int BYTES = 100;
+
+    /** Longer than any run. */
+    static final Duration DELAY = Duration.ofHours(1);
+
+    /** Reaching it is a failure. */
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final int QUICK_DIVISOR = 20;
+    private static final int COUNTS = 9;
+
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            converter = WholeNumber.FromTwo.class,
+            description = "Default: ${DEFAULT-VALUE}.")
+    private int messages;
+
+    @Option(names = "--quick", description = "With a twentieth of the messages.")
+    private boolean isQuick;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    private boolean isHelpWanted;
+
+    @Spec
+    private CommandSpec spec;
+
+    StateCommand(int messages) {
+        this.messages = messages;
+    }
+
+    /** Brings the topic, which has one partition, into the state to be measured. */
+    abstract void fill(Endpoint server, int count) throws IOException, InterruptedException;
+
+    /**
+     * Asks the server, in one call, what it has.
+     *
+     * @throws IOException where that is not what it was filled with
+     */
+    abstract Map<String, Object> count(io.mq.client.Admin admin, int count) throws IOException;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        int count = isQuick ? Math.max(2, messages / QUICK_DIVISOR) : messages;
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("workload", spec.name());
+        figures.put("messages", (long) count);
+        try (OwnServer server = OwnServer.start(Optional.empty())) {
+            figures.put("empty", empty(server));
+            figures.put("filled", filled(server, count));
+            figures.put("restart_s", server.restart());
+            figures.put("restarted", counted(server, count));
+        }
+        output.print(figures, System.out);
+        return 0;
+    }
+
+    private static Map<String, Object> empty(OwnServer server) throws IOException {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        // A first start does more than a restart, and would make the later one look good.
+        figures.put("restart_s", server.restart());
+        try (MqClient client = server.endpoint().client()) {
+            client.admin().createTopic(TOPIC, 1).join();
+        }
+        figures.put("heap_bytes", server.heapBytesAfterCollection());
+        figures.put("disk_bytes", server.diskBytes());
+        return figures;
+    }
+
+    private Map<String, Object> filled(OwnServer server, int count) throws IOException, InterruptedException {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        long start = System.nanoTime();
+        fill(server.endpoint(), count);
+        figures.put("fill_s", (System.nanoTime() - start) / 1e9);
+        figures.put("last_checkpoint_s", server.awaitCheckpoint());
+        figures.put("checkpoints", (long) server.metric("mq_checkpoint_seconds_count"));
+        figures.put("all_checkpoints_s", server.metric("mq_checkpoint_seconds_sum"));
+        figures.put("disk_bytes", server.diskBytes());
+        figures.putAll(counted(server, count));
+        return figures;
+    }
+
+    private Map<String, Object> counted(OwnServer server, int count) throws IOException {
+        Map<String, Object> figures = new TreeMap<>();
+        List<Double> millis = new ArrayList<>();
+        try (MqClient client = server.endpoint().client()) {
+            // Connecting is no part of counting.
+            client.admin().listGroups("", "").join();
+            for (int i = 0; i < COUNTS; i++) {
+                long start = System.nanoTime();
+                figures.putAll(count(client.admin(), count));
+                millis.add((System.nanoTime() - start) / 1e6);
+            }
+        }
+        figures.put("count_ms_first", millis.get(0));
+        figures.put("count_ms_median", Median.of(millis));
+        figures.put("heap_bytes", server.heapBytesAfterCollection());
+        return figures;
+    }
+}
