@@ -34,6 +34,9 @@ final class HeldLeases implements Settler.Owner {
 
     private long arrived;
 
+    /** The number of the first lease of the present stream. */
+    private long firstOfStream;
+
     /** @param onRetry runs when the settler has something to send again */
     HeldLeases(Connection connection, ListenerThreads threads, SettlementReports reports, Runnable onRetry) {
         this.threads = threads;
@@ -80,8 +83,11 @@ final class HeldLeases implements Settler.Owner {
         renewable().filter(lease -> lease.isRenewalDue(now)).forEach(settler::add);
     }
 
-    void renewAll() {
-        renewable().forEach(settler::add);
+    /** Renews what earlier streams have brought, and returns whether there is any. */
+    boolean renewInherited() {
+        List<Lease> inherited = renewable().filter(lease -> lease.number < firstOfStream).toList();
+        inherited.forEach(settler::add);
+        return !inherited.isEmpty();
     }
 
     private Stream<Lease> renewable() {
@@ -139,6 +145,7 @@ final class HeldLeases implements Settler.Owner {
     /** The stream was lost: nothing more is begun before its lease is renewed. */
     void interrupted() {
         long now = System.nanoTime();
+        firstOfStream = arrived;
         held.forEach(lease -> lease.doubt(now));
         settler.interrupted();
     }

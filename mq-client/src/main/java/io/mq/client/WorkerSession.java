@@ -26,8 +26,8 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
     /** Never used up: messages alone are counted. */
     private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
 
-    /** The server may notice the end of the old stream only after the first renewal, and then cuts its leases to 2 s. */
-    private static final Duration SECOND_RENEWAL = Duration.ofSeconds(1);
+    /** The server may notice the end of an earlier stream at any later time, and then cuts its leases to 2 s. */
+    private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
 
     /** A renewal that is due after a third of the lease is thus sent before half of it. */
     private static final int CHECKS_PER_LEASE = 6;
@@ -47,7 +47,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
     private Duration shortestLease;
 
     private ClientLoop.Timer renewals = () -> {};
-    private ClientLoop.Timer secondRenewal = () -> {};
+    private ClientLoop.Timer inheritedRenewal = () -> {};
     private boolean closing;
 
     WorkerSession(WorkerConfig config, QueueListener listener, Connection connection) {
@@ -112,14 +112,17 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
     private void opened(ConsumeReady ready) {
         consumerId = ready.getConsumerId();
         silence.start(ready);
-        if (!leases.isEmpty()) {
-            leases.renewAll();
-            secondRenewal = connection.loop().after(SECOND_RENEWAL, () -> {
-                leases.renewAll();
+        renewInherited();
+        giveCredit(stream.present(), config.prefetch() - leases.countWithoutVerdictSent(), CREDIT_BYTES);
+    }
+
+    private void renewInherited() {
+        if (leases.renewInherited()) {
+            inheritedRenewal = connection.loop().after(INHERITED_RENEWAL, () -> {
+                renewInherited();
                 advance();
             });
         }
-        giveCredit(stream.present(), config.prefetch() - leases.countWithoutVerdictSent(), CREDIT_BYTES);
     }
 
     private void leased(ReceiveResponse leased) {
@@ -178,7 +181,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
     @Override
     public void interrupted() {
         silence.stop();
-        secondRenewal.cancel();
+        inheritedRenewal.cancel();
         leases.interrupted();
     }
 
@@ -199,7 +202,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         }
         silence.stop();
         renewals.cancel();
-        secondRenewal.cancel();
+        inheritedRenewal.cancel();
         // A half-close would release what was begun, and a message that hangs every worker would never die.
         stream.close(why, leases.isEmpty());
         leases.giveUp(why);

@@ -119,7 +119,7 @@ public final class ClustersCommand implements Callable<Integer> {
                 Median.of(reference.stream().map(figure).toList()));
     }
 
-    static Map<String, Object> beside(double measured, double reference) {
+    private static Map<String, Object> beside(double measured, double reference) {
         return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", measured / reference));
     }
 

@@ -1,4 +1,4 @@
-package io.mq.bench.groups;
+package io.mq.bench.delivery;
 
 import io.mq.client.ConsumedBatch;
 import io.mq.client.Consumer;
@@ -18,6 +18,7 @@ import java.util.function.IntFunction;
 /** A topic whose messages new log groups read again and again. */
 final class Backlog {
 
+    private static final int PARTITIONS = 6;
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final ProducerConfig config;
@@ -33,16 +34,13 @@ final class Backlog {
         this.clients = clients;
     }
 
-    boolean wasRead() {
-        return groupsMade > 0;
-    }
 
     /** Answers how many messages were stored a second. */
     double publish(int messages, int bytes) {
         stored += messages;
         try (MqClient client = clients.apply(0)) {
             client.admin()
-                    .createTopic(config.topic(), DeliveringCluster.PARTITIONS)
+                    .createTopic(config.topic(), PARTITIONS)
                     .join();
             try (Producer producer = client.producer(config)) {
                 long start = System.nanoTime();

@@ -1,5 +1,6 @@
-package io.mq.bench.groups;
+package io.mq.bench.delivery;
 
+import java.util.TreeMap;
 import io.mq.bench.compare.Comparison;
 import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
@@ -89,7 +90,7 @@ public final class DeliveryCommand implements Callable<Integer> {
             new Comparison(ours, theirs, line -> {}).run(WARM_UP_ROUNDS);
         }
         Medians medians = new Comparison(ours, theirs, output.progress(System.out)).run(isQuick ? 2 : rounds);
-        return ClustersCommand.beside(medians.measured(), medians.reference());
+        return new TreeMap<>(Map.of("measured", medians.measured(), "reference", medians.reference(), "ratio", medians.ratio()));
     }
 
     private Side side(String name, OwnServer server, int batchBytes) {
