@@ -32,8 +32,10 @@ import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
 import io.mq.proto.AddAccessRuleRequest;
 import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterUserRequest;
+import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -46,18 +48,22 @@ import io.mq.proto.DeleteQuotaRequest;
 import io.mq.proto.DeleteTokenRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.DeleteUserRequest;
+import io.mq.proto.DeliveryState;
 import io.mq.proto.DescribeCallerRequest;
 import io.mq.proto.DescribeClusterRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.DrainNodeRequest;
+import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ExplainAccessRequest;
+import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.ListAccessRulesRequest;
 import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListTokensRequest;
 import io.mq.proto.ListTopicsRequest;
@@ -70,11 +76,15 @@ import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.QueuedMessages;
 import io.mq.proto.Quota;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.RedriveRequest;
 import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SetQuotaRequest;
+import io.mq.proto.SettleRequest;
 import io.mq.proto.ShredTopicRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
@@ -154,6 +164,35 @@ class AccessTest {
                         DeleteConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("g")
                                 .build(),
+                        ReceiveRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .build(),
+                        SettleRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .build(),
+                        ExplainDeliveryRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .build(),
+                        EditMessageRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .build(),
+                        RedriveRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .build(),
+                        ListQueuedMessagesRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setConsumerGroup("q")
+                                .setState(DeliveryState.DEAD)
+                                .build(),
+                        AlterConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("q")
+                                .build(),
+                        CancelScheduledRequest.newBuilder().setTopic(ORDERS).build(),
                         PingRequest.getDefaultInstance(),
                         WatchLeaderRequest.getDefaultInstance(),
                         DescribeClusterRequest.getDefaultInstance(),
@@ -197,6 +236,13 @@ class AccessTest {
                 .forEach(request ->
                         requests.put(request.getClass().getSimpleName().replace("Request", ""), request));
         requests.put("PingStream", PingRequest.getDefaultInstance());
+        requests.put(
+                "FreeMessages",
+                QueuedMessages.newBuilder()
+                        .setTopic(ORDERS)
+                        .setConsumerGroup("q")
+                        .build());
+        requests.put("SkipMessages", requests.get("FreeMessages"));
         requests.put("Join", requests.get("Consume"));
         return requests;
     }

@@ -163,7 +163,7 @@ public final class Backlog {
             if (command.purpose() == Purpose.BURY) {
                 slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy));
             } else {
-                slots.note(slot, slot.notes.copied(Optional.of(copy), command.purpose() == Purpose.EDIT));
+                slots.note(slot, slot.notes.copied(copy, command.purpose() == Purpose.EDIT));
             }
         }
     }
@@ -218,19 +218,27 @@ public final class Backlog {
                 };
     }
 
-    /** A log has given up its records below an offset: the partition's own, a side log, or that of its dead letters. */
+    /** A log gives up what is not needed below an offset: the partition's own, a side log, or that of its dead letters. */
     public synchronized void truncated(PartitionId log, long start) {
-        for (Slot slot : storedIn(log, start).toList()) {
-            if (slot.notes.copy().isPresent()) {
-                // The dead letters were deleted under a redriven message. Its own record may still be there.
-                slots.note(slot, slot.notes.copied(Optional.empty(), false));
-            } else {
-                transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED);
-            }
-        }
+        storedIn(log, start)
+                .filter(slot -> !needsRecord(slot))
+                .toList()
+                .forEach(slot ->
+                        transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED));
         if (log.equals(id.partition())) {
             passTo(start, DeliveryState.REMOVED);
         }
+    }
+
+    /** The dead go with their letters. Those that were redriven fall back on their own records, which may still be there. */
+    public synchronized void deadLettersDeleted(PartitionId log) {
+        truncated(log, Long.MAX_VALUE);
+        slots.all()
+                .filter(slot -> slot.notes
+                        .deadLetter()
+                        .filter(letter -> letter.log().equals(log))
+                        .isPresent())
+                .forEach(slot -> slots.note(slot, slot.notes.withoutDeadLetter()));
     }
 
     // --- views ---

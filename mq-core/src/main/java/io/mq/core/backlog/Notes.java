@@ -36,8 +36,19 @@ public record Notes(
         return new Notes(expiresAt, cause, "", Optional.of(place), Optional.empty(), false, isSelected);
     }
 
-    Notes copied(Optional<Place> place, boolean differs) {
-        return new Notes(expiresAt, cause, reason, deadLetter, place, isEdited || differs, isSelected);
+    Notes copied(Place place, boolean differs) {
+        return new Notes(expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited || differs, isSelected);
+    }
+
+    Notes withoutDeadLetter() {
+        return new Notes(
+                expiresAt,
+                cause,
+                reason,
+                Optional.empty(),
+                copy.equals(deadLetter) ? Optional.empty() : copy,
+                isEdited,
+                isSelected);
     }
 
     Notes selected(boolean is) {

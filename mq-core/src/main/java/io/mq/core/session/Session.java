@@ -253,6 +253,11 @@ public final class Session {
         return broker.batchPublisher().publish(topic, partition, batch, durability, due);
     }
 
+    public CompletableFuture<Published> publishBatch(
+            String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability) {
+        return publishBatch(topic, partition, batch, durability, Due.NOW);
+    }
+
     public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) {
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
         return broker.publisher().cancel(topic, scheduleId);

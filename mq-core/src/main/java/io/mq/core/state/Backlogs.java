@@ -163,7 +163,10 @@ public final class Backlogs implements StatePart, LogUser {
     public void removeTopic(Topic topic) {
         for (int i = 0; i < topic.partitions(); i++) {
             PartitionId log = topic.partition(i);
-            using(topic, log).forEach(backlog -> truncate(backlog, log, Long.MAX_VALUE));
+            using(topic, log).forEach(backlog -> {
+                backlog.deadLettersDeleted(log);
+                changed(backlog);
+            });
         }
     }
 

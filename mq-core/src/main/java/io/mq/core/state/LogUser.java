@@ -7,6 +7,6 @@ interface LogUser {
     /** The lowest offset of a log that has to stay; {@link Long#MAX_VALUE} for none. */
     long firstNeeded(PartitionId log);
 
-    /** A log has given up its records below an offset. */
+    /** A log gives up its records below an offset, as soon as none of them is needed. */
     default void truncated(PartitionId log, long start) {}
 }

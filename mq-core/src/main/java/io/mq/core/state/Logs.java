@@ -165,8 +165,10 @@ public final class Logs implements StatePart {
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
-        log.advanceStart(Math.min(command.logStart(), firstNeeded(command.partition())));
-        users.forEach(user -> user.truncated(command.partition(), log.start()));
+        // They hear of the start that is wanted. Else a busy queue would lease ever more below it, and keep it back.
+        long wanted = Math.min(command.logStart(), log.state().end());
+        users.forEach(user -> user.truncated(command.partition(), wanted));
+        log.advanceStart(Math.min(wanted, firstNeeded(command.partition())));
         changed.put(command.partition(), log);
         listener.get().startAdvanced(log);
         return new Advanced(log.start());

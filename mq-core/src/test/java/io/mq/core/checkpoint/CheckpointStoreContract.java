@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.Backlogs;
+import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.GroupRecords;
+import io.mq.core.state.PageKey;
 import io.mq.core.state.Placements;
 import io.mq.core.state.ProducerSequences;
 import io.mq.core.state.ProducerSequences.Key;
@@ -19,9 +24,11 @@ import io.mq.core.state.ProducerState;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TableDelta;
+import io.mq.core.state.Timetables;
 import io.mq.core.state.TopicKeys;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -247,7 +254,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void placementsAndGroupsAreKept() throws IOException {
+    void placementsGroupsAndPagesAreKept() throws IOException {
         StateImage image = StateImage.EMPTY
                 .with(
                         Placements.BY_TOPIC,
@@ -256,7 +263,15 @@ public abstract class CheckpointStoreContract {
                                 new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
                 .with(
                         GroupRecords.GROUPS,
-                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
+                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))))
+                .with(
+                        GroupRecords.SETTINGS,
+                        Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
+                .with(Catalog.LIFETIMES, Map.of(1, new Lifetime(Optional.of(Duration.ZERO), Optional.of(true))))
+                .with(Backlogs.PAGES, Map.of(new PageKey("g", new PartitionId(1, 2), -1), ByteBuffer.allocate(200_000)))
+                .with(
+                        Timetables.PAGES,
+                        Map.of(new PageKey("", new PartitionId(1, -2), 1L << 40), ByteBuffer.allocate(1)));
 
         store.replace(image);
 

@@ -12,14 +12,20 @@ import io.mq.core.broker.ShardDataFixture;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.Levels;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.ScheduleCommand;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
+import io.mq.core.message.Lane;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.Timetable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -122,6 +128,31 @@ class SnapshotTest {
 
     private List<String> received() {
         return payloads(receiver.fixture.log(topic.partition(0)));
+    }
+
+    @Test
+    void scheduledMessagesGoWithIt() throws IOException {
+        PartitionId side = topic.partition(0).side(Lane.DAY);
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new RaiseLevelCommand(Levels.NEWEST))
+                .join();
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new ScheduleCommand(
+                        side, 7, ShardDataFixture.append(side, "tomorrow").batch()))
+                .join();
+        sender.fixture.data().checkpoint();
+
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+
+        assertThat(payloads(receiver.fixture.log(side))).containsExactly("tomorrow");
+        assertThat(receiver.fixture.data().state().timetables().all().map(Timetable::waiting))
+                .containsExactly(1L);
     }
 
     @Test

@@ -11,11 +11,15 @@ import io.mq.core.access.User;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.command.SeekCommand.Target;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Placement;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.QueueCommandMix;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -26,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +49,9 @@ class CommandCodecTest {
             OptionalLong.of(TopicConfig.UNLIMITED),
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(false));
+
+    private static final TopicConfig WITH_LIFETIME =
+            FULL_CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ofDays(1)), Optional.of(false)));
 
     private static final User ALICE = new User("Alice Ö.", Optional.of("hash"), Set.of("admin", "other"), "");
 
@@ -76,6 +84,9 @@ class CommandCodecTest {
                 new UseMasterKeyCommand(1L << 60),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS),
                 new AlterTopicCommand(7, 12, FULL_CONFIG),
+                new AlterTopicCommand(7, 0, WITH_LIFETIME),
+                new CreateTopicCommand("t", 1, WITH_LIFETIME, 4096, TIME),
+                new PutTopicCommand(new Topic(9, "t", 5, WITH_LIFETIME, 4096, TIME, 2)),
                 new DeleteTopicCommand(Integer.MAX_VALUE),
                 new DeleteGroupCommand("group"),
                 new AdvanceLogStartCommand(PARTITION, 1L << 50),
@@ -109,6 +120,7 @@ class CommandCodecTest {
     void everyCommandThatMayBeJournaledIsAmongTheExamples() {
         Set<Class<?>> examples = commands().map(Command::getClass).collect(Collectors.toSet());
         examples.add(AppendCommand.class);
+        queueCommands(new Random(1)).forEach(command -> examples.add(command.getClass()));
         assertThat(examples)
                 .isEqualTo(Stream.of(CommandType.values())
                         .map(CommandType::command)
@@ -156,6 +168,13 @@ class CommandCodecTest {
                 new AdoptProducerCommand(258, 3, 7, Instant.ofEpochMilli(1)),
                 "10 0201000000000000 03000000 07000000 0100000000000000");
         assertBytes(new BarrierCommand(), "11");
+        assertBytes(
+                new SettleCommand(
+                        new QueueId("g", PARTITION),
+                        64,
+                        RetryPolicy.DEFAULTS,
+                        List.of(new SettleCommand.Verdict(3, -1, SettleCommand.Verb.SKIP))),
+                "34 0267 0e04 8001 0a d00f c0cf24 00 a001 02 06 01 14 00 00");
         assertBytes(new RaiseLevelCommand(2), "13 02000000");
         assertBytes(
                 new PutAccessEntryCommand(
@@ -236,5 +255,20 @@ class CommandCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(new byte[] {99})))
                 .withMessage("command type 99 is unknown to this version of mq");
+    }
+
+    private static List<Command<?>> queueCommands(Random random) {
+        return QueueCommandMix.of(random, new QueueId("g", PARTITION), TIME.toEpochMilli());
+    }
+
+    @Test
+    void queueCommandsComeBackEqual() {
+        Seeds.forEach(
+                20,
+                random -> queueCommands(random)
+                        .forEach(command -> assertThat(CommandCodec.decode(encoded(command)))
+                                .usingRecursiveComparison()
+                                .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), RecordBatch.class)
+                                .isEqualTo(command)));
     }
 }

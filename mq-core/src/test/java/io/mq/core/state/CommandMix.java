@@ -33,7 +33,9 @@ import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Target;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import java.time.Duration;
@@ -107,6 +109,12 @@ final class CommandMix {
     }
 
     private Command<?> next() {
+        if (random.nextInt(3) == 0) {
+            List<Command<?>> each = QueueCommandMix.of(
+                    random, new QueueId("g0", new PartitionId(1, 0)), anyTime().toEpochMilli());
+            return each.get(random.nextInt(each.size()));
+        }
+
         int dice = random.nextInt(100);
         if (dice < 4) {
             topics++;
@@ -234,7 +242,10 @@ final class CommandMix {
                         : Optional.of(Duration.ofNanos(1_000_000 + random.nextLong(1L << 40))),
                 random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(1 + random.nextInt(1000)),
                 random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(1 + random.nextInt(1000)),
-                random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()));
+                random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()),
+                random.nextBoolean()
+                        ? Lifetime.UNSET
+                        : new Lifetime(Optional.of(Duration.ofSeconds(random.nextInt(3))), Optional.of(true)));
     }
 
     private Instant anyTime() {

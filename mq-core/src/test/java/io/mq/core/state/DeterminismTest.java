@@ -7,7 +7,6 @@ import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
-import io.mq.core.state.LogFiles.ChangedLog;
 import io.mq.core.state.StateFixture.Content;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class DeterminismTest {
 
     private static final int SEEDS = 40;
-    private static final int COMMANDS = 300;
+    private static final int COMMANDS = 450;
     private static final List<Survival> SURVIVALS = List.of(Survival.values());
 
     private record Outcome(List<String> answers, Content content) {}
@@ -55,6 +54,7 @@ class DeterminismTest {
         assertThat(found.topics()).isEqualTo(expected.topics());
         assertThat(found.offsets()).isEqualTo(expected.offsets());
         assertThat(found.logs()).isEqualTo(expected.logs());
+        assertThat(found.queues()).isEqualTo(expected.queues());
         assertThat(found.producers()).isEqualTo(expected.producers());
         assertThat(found.sequences()).isEqualTo(expected.sequences());
         assertThat(found.access()).isEqualTo(expected.access());
@@ -107,15 +107,6 @@ class DeterminismTest {
         });
     }
 
-    private static void checkpoint(StateFixture fixture, InMemoryCheckpointStore store) throws IOException {
-        fixture.state().reveal();
-        StateDelta delta = fixture.state().takeDelta(fixture.position()).orElseThrow();
-        for (ChangedLog changed : delta.files().changed().values()) {
-            changed.log().force();
-        }
-        store.save(delta);
-    }
-
     @Test
     void checkpointAndReplayGiveTheSameBytesWhereverTheyComeAndWhateverSurvives() {
         AtomicInteger restarts = new AtomicInteger();
@@ -132,7 +123,7 @@ class DeterminismTest {
                 if (dice < 20) {
                     fixture.state().reveal();
                 } else if (dice == 20) {
-                    checkpoint(fixture, store);
+                    fixture.checkpoint(store);
                     checkpointed = i + 1;
                 } else if (dice == 21) {
                     restarts.incrementAndGet();

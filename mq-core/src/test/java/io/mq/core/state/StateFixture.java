@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
@@ -9,6 +10,7 @@ import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.LogFiles.ChangedLog;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.LogStorage;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** A state machine on a simulated disk, without a journal. */
 final class StateFixture {
@@ -106,6 +109,15 @@ final class StateFixture {
         return CommandCodec.decode(bytes.flip());
     }
 
+    void checkpoint(InMemoryCheckpointStore store) throws IOException {
+        state.reveal();
+        StateDelta delta = state.takeDelta(position()).orElseThrow();
+        for (ChangedLog changed : delta.files().changed().values()) {
+            changed.log().force();
+        }
+        store.save(delta);
+    }
+
     void close() throws IOException {
         directory.close();
     }
@@ -119,6 +131,7 @@ final class StateFixture {
             Map<ProducerSequences.Key, ProducerSequences> sequences,
             List<List<?>> access,
             Set<GroupRecord> groups,
+            Map<Object, Object> queues,
             Set<TopicKey> keys,
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
@@ -159,8 +172,32 @@ final class StateFixture {
                         state.access().policy().tokens(),
                         state.access().policy().rules()),
                 state.groups().all().collect(Collectors.toSet()),
+                queues(),
                 Set.copyOf(state.keys().all()),
                 state.keys().masterKeyId(),
                 segments);
+    }
+
+    private Map<Object, Object> queues() {
+        Map<Object, Object> queues = new HashMap<>();
+        state.groups()
+                .configured()
+                .forEach(group -> queues.put(group, state.groups().settings(group)));
+        state.timetables()
+                .all()
+                .filter(timetable -> timetable.waiting() > 0)
+                .forEach(timetable -> queues.put(timetable.log(), timetable.due(Long.MAX_VALUE)));
+        state.catalog().topics().stream()
+                .flatMap(Topic::logs)
+                .flatMap(log -> state.backlogs().using(log).stream())
+                .forEach(backlog -> queues.put(
+                        backlog.id(),
+                        List.of(
+                                backlog.next(),
+                                backlog.redriveProgress(),
+                                LongStream.range(0, backlog.next())
+                                        .mapToObj(offset -> List.of(backlog.find(offset), backlog.endOf(offset)))
+                                        .toList())));
+        return queues;
     }
 }

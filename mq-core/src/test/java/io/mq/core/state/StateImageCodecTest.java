@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -118,10 +120,10 @@ class StateImageCodecTest {
     @Test
     void newerVersionIsRefused() throws IOException {
         byte[] bytes = encoded(StateImage.EMPTY);
-        bytes[3] = 7;
+        bytes[3] = 8;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessage("the state has version 7, this mq reads versions up to 6; update this node");
+                .withMessage("the state has version 8, this mq reads versions up to 7; update this node");
     }
 
     /** A node that knows no newer one may be the one that takes it. */
@@ -149,6 +151,13 @@ class StateImageCodecTest {
                         Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
         assertThat(encoded(placed)[3]).isEqualTo((byte) 6);
         assertThat(decoded(encoded(placed))).isEqualTo(placed);
+
+        StateImage queued = placed.with(
+                        GroupRecords.SETTINGS,
+                        Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
+                .with(Catalog.LIFETIMES, Map.of(1, new Lifetime(Optional.of(Duration.ZERO), Optional.of(true))));
+        assertThat(encoded(queued)[3]).isEqualTo((byte) 7);
+        assertThat(decoded(encoded(queued))).isEqualTo(queued);
     }
 
     /** From nodes that knew of one shard alone: the number behind each topic is missing. */

@@ -1,0 +1,168 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.batch.Records;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class DeadLettersTest extends QueueFixture {
+    private static final String LETTERS = TOPIC + ".dlq";
+
+    private Listing dead(String search, int size, String token) {
+        return queues().operations()
+                .list(TOPIC, GROUP, new Listing.Request(DeliveryState.DEAD, search, size, token))
+                .join();
+    }
+
+    @Test
+    void deadLetterTellsAllOutlivesItsTimeToLiveAndComesBackAsItWas() {
+        Record message = Expiry.withTtl(record("k", "pay", new Header("h", "v")), Duration.ofSeconds(5));
+        publish(message);
+        settle(receive(1), Action.REJECT);
+        fixture.passTime(Duration.ofHours(1));
+
+        Record letter = fixture.broker()
+                .reader()
+                .fetch(LETTERS, 0, 0, 9, 1 << 20, Duration.ZERO)
+                .join()
+                .messages()
+                .get(0)
+                .record();
+        assertThat(letter.headers())
+                .extracting(header -> header.name() + "=" + header.value())
+                .containsExactly(
+                        "h=v",
+                        "mq.ttl=5000",
+                        "mq.dead.group=workers",
+                        "mq.dead.topic=jobs",
+                        "mq.dead.partition=0",
+                        "mq.dead.offset=0",
+                        "mq.dead.timestamp=2026-01-01T00:00:00Z",
+                        "mq.dead.attempts=1",
+                        "mq.dead.cause=rejected",
+                        "mq.dead.reason=no such account",
+                        "mq.dead.at=2026-01-01T00:00:00Z");
+        assertThat(explain(0).reason()).isEqualTo("no such account");
+        redrive(RedriveRequest.Action.START);
+        assertThat(receive(5)).extracting(leased -> leased.message().record()).containsExactly(message);
+        assertThat(fixture.broker().topics().describe(TOPIC).messages()).isOne();
+    }
+
+    @Test
+    void searchGoesPageByPage() {
+        publish(30, i -> record("grüße " + i));
+        settle(receive(30), Action.REJECT);
+
+        Listing first = dead("üße 1", 6, "");
+        Listing second = dead("üße 1", 6, first.nextToken());
+
+        assertThat(first.messages())
+                .extracting(listed -> listed.message().offset())
+                .containsExactly(1L, 10L, 11L, 12L, 13L, 14L);
+        assertThat(second.messages()).hasSize(5);
+        assertThat(second.nextToken()).isEmpty();
+        assertThat(dead("such account", 0, "").messages()).hasSize(30);
+    }
+
+    @Test
+    void editedMessageIsRedrivenAndKeepsItsOriginal() throws IOException {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+
+        queues().operations()
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes("right")), List.of())
+                .join();
+        fixture.restart();
+
+        assertThat(dead("", 0, "").messages().get(0).original().map(QueueFixture::text))
+                .contains("wrong");
+        redrive(RedriveRequest.Action.START);
+        assertThat(texts(receive(1))).containsExactly("right");
+        assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("wrong");
+    }
+
+    @Test
+    void redriveKeepsItsPaceAndCanBeStoppedResumedAndCancelled() throws IOException {
+        publish(50, i -> record("m" + i));
+        settle(receive(50), Action.REJECT);
+
+        queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 10))
+                .join();
+        redrive(RedriveRequest.Action.STOP);
+        fixture.restart();
+        fixture.passTime(Duration.ofSeconds(5));
+        assertThat(receive(50)).hasSize(10);
+
+        assertThat(redrive(RedriveRequest.Action.RESUME))
+                .isEqualTo(new RedriveProgress(RedriveProgress.State.RUNNING, 20, 30));
+        fixture.passTime(Duration.ofSeconds(1));
+        awaitCount(DeliveryState.DEAD, 20);
+        assertThat(redrive(RedriveRequest.Action.CANCEL))
+                .isEqualTo(new RedriveProgress(RedriveProgress.State.CANCELLED, 30, 0));
+        fixture.passTime(Duration.ofSeconds(5));
+        assertThat(receive(50)).hasSize(20);
+    }
+
+    @Test
+    void redrivenMessageOutlastsTheRetentionOfTopicAndDeadLetters() {
+        publish(record("again"), record("forgotten"));
+        settle(receive(2), Action.REJECT);
+        queues().operations()
+                .redrive(
+                        TOPIC,
+                        GROUP,
+                        new RedriveRequest(RedriveRequest.Action.START, List.of(new MessagePlace(0, 0)), 0))
+                .join();
+
+        fixture.passTime(Duration.ofDays(8));
+        await().until(() -> logStart(TOPIC) == 2 && logStart(LETTERS) == 2);
+
+        assertThat(receive(5)).extracting(leased -> leased.message().record()).containsExactly(record("again"));
+        assertThat(figures().count(DeliveryState.DEAD)).isZero();
+        assertThat(explain(1).text()).contains("not kept any more");
+    }
+
+    @Test
+    void deletingTheDeadLettersForgetsTheDeadAndLaterOnesGetANewTopic() {
+        publish(record("a"), record("b"));
+        settle(receive(1), Action.REJECT);
+
+        fixture.broker().topics().delete(LETTERS).join();
+        settle(receive(1), Action.REJECT);
+
+        assertThat(figures().count(DeliveryState.DEAD)).isOne();
+        assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("b");
+    }
+
+    @Test
+    void deadLetterTopicThatLiesElsewhereGetsAPartitionInEachShardOfItsTopic() {
+        for (int partitions = 1; partitions < 8; partitions++) {
+            Topic origin = new Topic(1, TOPIC, partitions, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3);
+            Topic letters = new Topic(2, LETTERS, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3).mirroring(origin);
+
+            assertThat(letters.shardOf(0)).isEqualTo(2);
+            assertThat(letters.mirroring(origin)).isEqualTo(letters);
+            assertThat(IntStream.range(0, partitions))
+                    .allMatch(i -> letters.shardOf(
+                                    letters.counterpart(origin, i).orElseThrow().partition())
+                            == origin.shardOf(i));
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.mq.core.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.Published;
+import io.mq.core.config.RetentionSettings;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A whole broker whose clock stands still, with a topic of one partition and a queue group. */
+abstract class QueueFixture {
+    static final String TOPIC = "jobs";
+    static final String GROUP = "workers";
+
+    BrokerFixture fixture;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        fixture = new BrokerFixture(directory).set(RetentionSettings.INTERVAL.key(), "100ms");
+        fixture.start();
+        fixture.create(TOPIC, 1);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        fixture.close();
+    }
+
+    Queues queues() {
+        return fixture.broker().queues();
+    }
+
+    void configure(String filter, int maxAttempts, RetryPolicy.AfterLastAttempt then) {
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter(
+                        GROUP,
+                        new GroupSettings.Change(
+                                Optional.empty(),
+                                Optional.of(filter),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(maxAttempts),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(then),
+                                Optional.empty()))
+                .join();
+    }
+
+    Published publish(Due due, List<Record> records) {
+        return fixture.broker()
+                .batchPublisher()
+                .publish(TOPIC, OptionalInt.of(0), RecordBatch.of(records), Optional.empty(), due)
+                .join();
+    }
+
+    void publish(Record... records) {
+        publish(Due.NOW, List.of(records));
+    }
+
+    void publish(int count, IntFunction<Record> records) {
+        publish(Due.NOW, IntStream.range(0, count).mapToObj(records).toList());
+    }
+
+    List<LeasedMessage> receive(int max) {
+        return queues().receive(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), max, Duration.ZERO)
+                .thenCompose(Parcel::open)
+                .join();
+    }
+
+    List<Settlement.Result> settle(List<LeasedMessage> messages, Action action) {
+        return queues().settle(
+                        TOPIC,
+                        GROUP,
+                        messages.stream()
+                                .map(message ->
+                                        new Settlement(message.token(), action, Optional.empty(), "no such account"))
+                                .toList())
+                .join();
+    }
+
+    QueueFigures figures() {
+        return queues().figures(GROUP).get(0);
+    }
+
+    void awaitCount(DeliveryState state, long count) {
+        await().untilAsserted(() ->
+                assertThat(figures().count(state)).as("%s", figures()).isEqualTo(count));
+    }
+
+    Explanation explain(long offset) {
+        return queues().operations()
+                .explain(TOPIC, GROUP, new MessagePlace(0, offset), List::of)
+                .join();
+    }
+
+    RedriveProgress redrive(RedriveRequest.Action action) {
+        return queues().operations()
+                .redrive(TOPIC, GROUP, RedriveRequest.of(action))
+                .join();
+    }
+
+    long logStart(String topic) {
+        return fixture.broker().topics().describe(topic).partitions().get(0).start();
+    }
+
+    static List<String> texts(List<LeasedMessage> messages) {
+        return messages.stream().map(leased -> text(leased.message().record())).toList();
+    }
+
+    static String text(Record record) {
+        return new String(Records.content(record.payload()), StandardCharsets.UTF_8);
+    }
+}

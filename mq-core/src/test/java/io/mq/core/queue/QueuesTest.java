@@ -1,0 +1,261 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static io.mq.core.message.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.broker.SeekRequest;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class QueuesTest extends QueueFixture {
+    @Test
+    void tokenOutlastsARestartAndOnlyTheNewestSettles() throws IOException {
+        publish(record("a"), record("b"));
+        List<LeasedMessage> first = receive(2);
+        fixture.restart();
+
+        assertThat(settle(first.subList(0, 1), Action.ACK).get(0).state()).contains(DeliveryState.DONE);
+        assertThat(receive(2)).isEmpty();
+        assertThat(explain(1).consumerId()).contains("w");
+        fixture.passTime(Duration.ofSeconds(30));
+        assertThat(receive(2)).extracting(LeasedMessage::attempt).containsExactly(2);
+        assertThat(settle(first, Action.ACK))
+                .extracting(result -> result.failure().orElseThrow().reason())
+                .containsOnly(Reason.LEASE_LOST);
+    }
+
+    @Test
+    void backoffDoublesToFiveMinutesAndVariesByAFifth() {
+        configure("", 20, DEAD_LETTER);
+        publish(record("a"));
+        Instant now = null;
+        for (int attempt = 0; attempt < 12; attempt++) {
+            List<LeasedMessage> leased = receive(1);
+            now = now == null ? leased.get(0).message().appendTime() : now;
+            settle(leased, Action.NACK);
+            Duration delay = Duration.between(now, explain(0).until().orElseThrow());
+
+            long seconds = Math.min(1L << attempt, 300);
+            assertThat(delay.toMillis()).isBetween(800 * seconds, 1200 * seconds);
+            assertThat(receive(1)).isEmpty();
+            fixture.passTime(delay);
+            now = now.plus(delay);
+        }
+    }
+
+    @Test
+    void oneReceiveGathersFromAllPartitionsThoseAddedLaterToo() {
+        receive(1);
+        fixture.broker().topics().alter(TOPIC, 6, TopicConfig.DEFAULTS).join();
+        IntStream.range(0, 12).forEach(i -> fixture.publish(TOPIC, "m" + i));
+
+        assertThat(receive(100)).hasSize(12);
+    }
+
+    @Test
+    void concurrentCallersGetEachMessageOnce() {
+        publish(2000, i -> record("m" + i));
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "", "test", Optional.empty());
+
+        var calls = IntStream.range(0, 100)
+                .mapToObj(i ->
+                        queues().receive(request, 10, Duration.ofSeconds(30)).thenCompose(Parcel::open))
+                .toList();
+
+        assertThat(calls.stream().flatMap(call -> texts(call.join()).stream()))
+                .hasSize(1000)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void filterPassesOverMessagesAndAttempts() {
+        configure("key = 'mine' AND attempt < 2", 5, DEAD_LETTER);
+        publish(3000, i -> record(i == 2999 ? "mine" : "other", "m" + i));
+
+        List<LeasedMessage> leased = receive(10);
+        assertThat(texts(leased)).containsExactly("m2999");
+        assertThat(explain(7).state()).isEqualTo(DeliveryState.FILTERED);
+        settle(leased, Action.NACK);
+        fixture.passTime(Duration.ofSeconds(2));
+        assertThat(receive(10)).isEmpty();
+        awaitCount(DeliveryState.FILTERED, 3000);
+    }
+
+    @Test
+    void brakeLetsSingleTrialsThroughUntilTheySucceed() {
+        publish(500, i -> record("k" + i, "m"));
+        settle(receive(81), Action.REJECT);
+
+        List<LeasedMessage> trial = receive(100);
+        assertThat(trial).hasSize(1);
+        assertThat(receive(100)).isEmpty();
+        assertThat(fixture.broker().groups().describe(GROUP).problems())
+                .singleElement()
+                .asString()
+                .contains("brake");
+        assertThat(explain(400).text()).contains("brake");
+        settle(trial, Action.ACK);
+        assertThat(receive(100)).hasSize(100);
+    }
+
+    @Test
+    void oneKeyThatKeepsFailingDoesNotPullTheBrake() {
+        publish(100, i -> record("same", "m"));
+        IntStream.range(0, 100).forEach(i -> settle(receive(1), Action.REJECT));
+
+        assertThat(figures().count(DeliveryState.DEAD)).isEqualTo(100);
+        assertThat(figures().pauses()).isEmpty();
+    }
+
+    @Test
+    void parkedKeyHoldsBackABoundedNumberAndSaysSo() {
+        configure("", 1, RetryPolicy.AfterLastAttempt.PARK_KEY);
+        publish(15_000, i -> record(i == 5 ? "other" : "stuck", "m" + i));
+        settle(receive(1), Action.NACK);
+
+        assertThat(texts(receive(10))).containsExactly("m5");
+        await().untilAsserted(() ->
+                assertThat(figures().pauses()).singleElement().asString().contains("wait behind"));
+        assertThat(figures().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
+        assertThat(explain(3).behindOffset()).hasValue(0);
+        queues().operations()
+                .skip(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+        assertThat(texts(receive(10))).containsExactly("m1");
+    }
+
+    @Test
+    void stateStaysWithinItsMemoryAndHealthSaysSo() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "256KiB").restart();
+        publish(20_000, i -> record("m"));
+        List<List<LeasedMessage>> held = new ArrayList<>();
+
+        await().until(() -> held.add(receive(1000))
+                && figures().stateBytes() >= 256 << 10
+                && !figures().pauses().isEmpty());
+
+        assertThat(figures().stateBytes()).isLessThan(512 << 10);
+        assertThat(fixture.broker().status().health().problems())
+                .singleElement()
+                .asString()
+                .contains("mq.queues.state-bytes-max");
+        held.forEach(messages -> settle(messages, Action.ACK));
+        await().until(() -> !receive(1).isEmpty());
+    }
+
+    @Test
+    void seekEndsLeasesAndDeliversAgainOrSkips() {
+        publish(4, i -> record("m" + i));
+        List<LeasedMessage> before = receive(4);
+        settle(before.subList(3, 4), Action.ACK);
+
+        fixture.broker()
+                .groups()
+                .seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), new StartPosition.AtOffset(2), false))
+                .join();
+
+        assertThat(settle(before, Action.ACK))
+                .allMatch(result -> result.failure().isPresent());
+        assertThat(texts(receive(4))).containsExactly("m2", "m3");
+        assertThat(explain(1).state()).isEqualTo(DeliveryState.SKIPPED);
+    }
+
+    @Test
+    void logGroupBecomesAQueueGroupOnlyWhenToldAndGoesOnWhereItWas() {
+        publish(3, i -> record("m" + i));
+        fixture.broker().groups().commit(GROUP, TOPIC, 0, 2, "").join();
+        assertThat(explain(1).state()).isEqualTo(DeliveryState.DONE);
+        assertThat(explain(2).text()).contains("no member");
+        assertThatThrownBy(() -> receive(1)).hasMessageContaining("reads its topics as logs");
+
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter(
+                        GROUP,
+                        new GroupSettings.Change(
+                                Optional.of(GroupRecord.Kind.QUEUE),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()))
+                .join();
+
+        assertThat(texts(receive(3))).containsExactly("m2");
+    }
+
+    @Test
+    void deletedGroupBeginsAnew() throws IOException {
+        publish(record("a"));
+        settle(receive(1), Action.PARK);
+
+        fixture.broker().groups().delete(GROUP).join();
+        fixture.restart();
+
+        assertThat(fixture.broker().groups().names()).isEmpty();
+        assertThat(texts(receive(1))).containsExactly("a");
+    }
+
+    @Test
+    void retentionTakesWhatIsReadyAndNothingThatWasSetAside() throws IOException {
+        publish(record("k", "parked"), record("k", "blocked"), record("unread"));
+        settle(receive(1), Action.PARK);
+
+        // The second time, the copies are old as well.
+        for (int weeks = 0; weeks < 2; weeks++) {
+            long end = fixture.publish(TOPIC, "unread").offset() + 1;
+            fixture.passTime(Duration.ofDays(8));
+            await().until(() -> logStart(TOPIC) == end);
+            fixture.restart();
+        }
+
+        assertThat(figures().count(DeliveryState.REMOVED)).isEqualTo(3);
+        assertThat(explain(2).state()).isEqualTo(DeliveryState.REMOVED);
+        assertThat(figures().oldestAge()).isEqualTo(Duration.ofDays(16));
+        queues().operations()
+                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+        List<LeasedMessage> freed = receive(5);
+        assertThat(texts(freed)).containsExactly("parked");
+        settle(freed, Action.ACK);
+        assertThat(texts(receive(5))).containsExactly("blocked");
+    }
+
+    @Test
+    void topicKeepsWhatIsUnsettledWhereItIsToldTo() {
+        fixture.broker()
+                .topics()
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(true))))
+                .join();
+        publish(record("done"), record("waits"));
+        settle(receive(1), Action.ACK);
+
+        fixture.passTime(Duration.ofDays(8));
+
+        await().until(() -> logStart(TOPIC) == 1);
+        assertThat(texts(receive(5))).containsExactly("waits");
+    }
+}

@@ -1,0 +1,110 @@
+package io.mq.core.state;
+
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.CopyMessagesCommand;
+import io.mq.core.command.CopyMessagesCommand.Purpose;
+import io.mq.core.command.CopyMessagesCommand.Source;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.RedriveCommand.Step;
+import io.mq.core.command.ScheduleCommand;
+import io.mq.core.command.SettleCommand;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.StoreDueTimesCommand;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.UnscheduleCommand.NextDue;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lane;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+
+/** Seeded commands about queues and schedules, with so few ids and offsets that they often meet. */
+public final class QueueCommandMix {
+    private static final RetryPolicy RETRIES = new RetryPolicy(
+            2, Duration.ofSeconds(1), Duration.ofSeconds(9), RetryPolicy.AfterLastAttempt.DEAD_LETTER, 2);
+
+    private QueueCommandMix() {}
+
+    /** One of each. */
+    public static List<Command<?>> of(Random random, QueueId queue, long now) {
+        PartitionId partition = queue.partition();
+        PartitionId side = partition.side(Lane.HOUR);
+        RecordBatch batch = Records.stamped(0, now, Records.any(random));
+        long offset = random.nextInt(4);
+        List<Arrival> arrivals = LongStream.range(0, 6)
+                .mapToObj(each -> new Arrival(each, each % 3, 9, now, each == 4 ? 5000 : 0))
+                .toList();
+        return List.of(
+                new CommitOffsetCommand(queue.group(), partition, 0, "", GroupOffset.NEVER),
+                new ConfigureGroupCommand(
+                        queue.group(),
+                        Optional.of(GroupSettings.DEFAULTS.asQueue()).filter(any -> random.nextBoolean()),
+                        GroupSettings.DEFAULTS.asQueue().withFilter(offset == 0 ? "a = 'ü'" : ""),
+                        now),
+                new LeaseCommand(
+                        queue,
+                        now,
+                        RETRIES,
+                        new Admission(0, 7, arrivals),
+                        List.of(new Want(
+                                new Lease(Long.MIN_VALUE, Long.MAX_VALUE, "w", 30_000),
+                                4,
+                                100,
+                                0,
+                                true,
+                                random.nextBoolean()))),
+                new SettleCommand(
+                        queue,
+                        now,
+                        RETRIES,
+                        List.of(new Verdict(
+                                offset,
+                                Long.MIN_VALUE,
+                                any(random, Verb.values()),
+                                Optional.of(Duration.ofSeconds(offset)).filter(any -> offset > 0),
+                                "日本"))),
+                new CopyMessagesCommand(
+                        queue,
+                        any(random, Purpose.values()),
+                        List.of(new Source(offset, new Place(partition, offset), 5)),
+                        partition.side(Lane.KEPT),
+                        batch),
+                new RedriveCommand(
+                        queue,
+                        now,
+                        any(random, Step.values()),
+                        Optional.of(List.of(offset)).filter(any -> random.nextBoolean()),
+                        1),
+                new MirrorTopicCommand(partition.topicId(), now),
+                new ScheduleCommand(side, now, batch),
+                new UnscheduleCommand(
+                        partition,
+                        List.of(new Place(side, offset)),
+                        Optional.of(batch).filter(any -> offset > 0),
+                        List.of(new NextDue(side, 1, now))),
+                new StoreDueTimesCommand(side, 1, batch),
+                new AdvanceLogStartCommand(side, offset));
+    }
+
+    private static <T> T any(Random random, T[] all) {
+        return all[random.nextInt(all.length)];
+    }
+}

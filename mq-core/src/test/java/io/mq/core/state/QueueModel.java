@@ -1,0 +1,189 @@
+package io.mq.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.queue.QueueFigures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The states of a queue's messages as the manual has them, without a thought for speed. */
+final class QueueModel {
+    private final RetryPolicy retries;
+    private final List<Message> messages = new ArrayList<>();
+
+    private static final class Message {
+        long key;
+        long expiresAt;
+
+        /** READY stands for blocked, too. */
+        DeliveryState state = DeliveryState.READY;
+
+        long until;
+        int attempts;
+        boolean hasFailedForGood;
+
+        /** The newest; 0 once it was settled. */
+        long leaseId;
+    }
+
+    QueueModel(RetryPolicy retries) {
+        this.retries = retries;
+    }
+
+    int size() {
+        return messages.size();
+    }
+
+    void admit(Arrival arrival) {
+        Message message = new Message();
+        message.key = arrival.key();
+        message.expiresAt = arrival.ttlMillis() == 0 ? Long.MAX_VALUE : arrival.appendedAt() + arrival.ttlMillis();
+        messages.add(message);
+    }
+
+    DeliveryState state(int offset) {
+        Message message = messages.get(offset);
+        boolean waits = message.state == DeliveryState.READY
+                && IntStream.range(0, size())
+                        .anyMatch(other -> sharesKey(offset, other)
+                                && (other < offset
+                                        ? isOpen(other)
+                                        : messages.get(other).state == DeliveryState.LEASED));
+        return waits ? DeliveryState.BLOCKED : message.state;
+    }
+
+    private boolean sharesKey(int one, int other) {
+        return messages.get(one).key != 0 && messages.get(one).key == messages.get(other).key;
+    }
+
+    boolean isOpen(int offset) {
+        return QueueFigures.UNSETTLED.contains(messages.get(offset).state);
+    }
+
+    int attempts(int offset) {
+        return messages.get(offset).attempts;
+    }
+
+    void passTime(long now) {
+        for (int offset = 0; offset < size(); offset++) {
+            Message message = messages.get(offset);
+            if (message.state == DeliveryState.LEASED && message.until <= now) {
+                takeBackAfter(offset);
+                fail(message, DeliveryState.READY);
+            }
+            if (message.state == DeliveryState.DELAYED && message.until <= now) {
+                message.state = DeliveryState.READY;
+            }
+            if ((message.state == DeliveryState.READY || message.state == DeliveryState.DELAYED)
+                    && message.expiresAt <= now) {
+                message.state = DeliveryState.EXPIRED;
+                message.leaseId = 0;
+            }
+        }
+    }
+
+    private void fail(Message message, DeliveryState ifAttemptsAreLeft) {
+        message.state = ifAttemptsAreLeft;
+        if (++message.attempts >= retries.maxAttempts()) {
+            message.state = retries.afterLastAttempt() == RetryPolicy.AfterLastAttempt.PARK_KEY
+                    ? DeliveryState.PARKED
+                    : DeliveryState.DEAD;
+            message.hasFailedForGood = true;
+            message.leaseId = 0;
+        }
+    }
+
+    private void takeBackAfter(int offset) {
+        for (int later = offset + 1; later < size(); later++) {
+            if (sharesKey(offset, later) && messages.get(later).state == DeliveryState.LEASED) {
+                messages.get(later).state = DeliveryState.READY;
+                messages.get(later).leaseId = 0;
+            }
+        }
+    }
+
+    /** Fails where the message was settled, is out already, or overtakes one of its key. */
+    void leased(int offset, Want want, long now) {
+        Message message = messages.get(offset);
+        assertThat(message.state)
+                .as("what offset %d was when it was leased", offset)
+                .isEqualTo(DeliveryState.READY);
+        for (int other = 0; other < size(); other++) {
+            Message sibling = messages.get(other);
+            if (sharesKey(offset, other) && (other < offset ? isOpen(other) : sibling.state == DeliveryState.LEASED)) {
+                assertThat(want.takesKeyRuns()
+                                && sibling.leaseId == want.lease().id()
+                                && other < offset)
+                        .as("offset %d comes behind %d of its key, in one run", offset, other)
+                        .isTrue();
+            }
+        }
+        message.state = DeliveryState.LEASED;
+        message.leaseId = want.lease().id();
+        message.until = now + want.lease().millis();
+    }
+
+    /** Answers whether the verdict applies. */
+    boolean settle(Verdict verdict, long now) {
+        int offset = (int) verdict.offset();
+        Message message = messages.get(offset);
+        if (!applies(verdict, message)) {
+            return false;
+        }
+        if (message.state == DeliveryState.LEASED && verdict.verb() != Verb.ACK && verdict.verb() != Verb.RENEW) {
+            takeBackAfter(offset);
+        }
+        message.until = now + verdict.delay().orElseThrow().toMillis();
+        message.leaseId = verdict.verb() == Verb.RENEW ? message.leaseId : 0;
+        switch (verdict.verb()) {
+            case ACK -> message.state = DeliveryState.DONE;
+            case RELEASE -> message.state = DeliveryState.READY;
+            case NACK -> fail(message, DeliveryState.DELAYED);
+            case REJECT -> {
+                message.attempts++;
+                message.state = DeliveryState.DEAD;
+            }
+            case PARK -> message.state = DeliveryState.PARKED;
+            case FREE -> {
+                if (message.hasFailedForGood) {
+                    revive(message);
+                }
+                message.state = DeliveryState.READY;
+            }
+            case SKIP -> message.state = DeliveryState.SKIPPED;
+            case RENEW, FILTER, MISS, COMMIT -> {}
+        }
+        return true;
+    }
+
+    private boolean applies(Verdict verdict, Message message) {
+        return switch (verdict.verb()) {
+            case FREE -> message.state == DeliveryState.PARKED || message.state == DeliveryState.DELAYED;
+            case SKIP ->
+                message.state == DeliveryState.DEAD
+                        || (isOpen((int) verdict.offset()) && message.state != DeliveryState.LEASED);
+            case ACK -> message.leaseId == verdict.leaseId();
+            default -> message.leaseId == verdict.leaseId() && message.state == DeliveryState.LEASED;
+        };
+    }
+
+    void redrive() {
+        messages.stream()
+                .filter(message -> message.state == DeliveryState.DEAD || message.state == DeliveryState.PARKED)
+                .forEach(QueueModel::revive);
+    }
+
+    private static void revive(Message message) {
+        message.state = DeliveryState.READY;
+        message.attempts = 0;
+        message.hasFailedForGood = false;
+        message.expiresAt = Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,334 @@
+package io.mq.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.batch.Seeds;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.CopyMessagesCommand;
+import io.mq.core.command.CopyMessagesCommand.Purpose;
+import io.mq.core.command.CopyMessagesCommand.Source;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.RedriveCommand.Step;
+import io.mq.core.command.SettleCommand;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.TopicConfig;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random verbs, expiries, power cuts and changes of leader against a {@link QueueModel}. A second replica follows the log by itself and
+ * takes over at times, with a clock of its own; commands of a former leader come late, or twice.
+ */
+class QueueModelTest {
+    private static final int SEEDS = 2000;
+    private static final int STEPS = 120;
+
+    /** So that the messages lie in two pages of the backlog. */
+    private static final int FIRST = 1010;
+
+    private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
+    private static final PartitionId DEAD_LETTERS = new PartitionId(2, 0);
+    private static final List<Verb> VERBS = List.of(
+            Verb.ACK,
+            Verb.ACK,
+            Verb.ACK,
+            Verb.NACK,
+            Verb.NACK,
+            Verb.RELEASE,
+            Verb.REJECT,
+            Verb.RENEW,
+            Verb.PARK,
+            Verb.FREE,
+            Verb.SKIP);
+    private static final RecordBatch STORED =
+            RecordBatch.of(Collections.nCopies(FIRST + 5 * STEPS, Records.record("")));
+
+    private final Set<DeliveryState> seen = EnumSet.noneOf(DeliveryState.class);
+
+    @Test
+    void nothingSettledReturnsNothingIsLostAndNoMessageOvertakesOneOfItsKey() {
+        Seeds.forEach(SEEDS, random -> new Run(random).toItsEnd());
+
+        if (Seeds.areMany()) {
+            assertThat(EnumSet.complementOf(EnumSet.copyOf(seen)))
+                    .containsOnly(DeliveryState.FILTERED, DeliveryState.REMOVED);
+        }
+    }
+
+    private static final class Replica {
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        StateFixture fixture = StateFixture.create();
+
+        Replica() throws IOException {}
+    }
+
+    private final class Run {
+        private final Random random;
+        private final RetryPolicy retries;
+        private final QueueModel model;
+        private final List<Command<?>> log = new ArrayList<>();
+        private final List<String> answers = new ArrayList<>();
+        private final List<Arrival> published = new ArrayList<>();
+        private final List<Verdict> tokens = new ArrayList<>();
+        private final List<CopyMessagesCommand> burials = new ArrayList<>();
+        private Replica leader = new Replica();
+        private Replica follower = new Replica();
+        private long now = 1_000_000;
+        private int buried;
+
+        Run(Random random) throws IOException {
+            this.random = random;
+            retries = new RetryPolicy(
+                    1 + random.nextInt(4),
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    any(List.of(RetryPolicy.AfterLastAttempt.values())),
+                    100);
+            model = new QueueModel(retries);
+            commit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 16, Instant.EPOCH));
+            commit(new MirrorTopicCommand(1, 0));
+            commit(new AppendCommand(QUEUE.partition(), STORED));
+            commit(new CommitOffsetCommand("g", QUEUE.partition(), FIRST, "", GroupOffset.NEVER));
+        }
+
+        private <T> T any(List<T> all) {
+            return all.get(random.nextInt(all.size()));
+        }
+
+        private <R> R commit(Command<R> command) {
+            R answer = leader.fixture.applyAndReveal(command);
+            log.add(command);
+            answers.add(String.valueOf(answer));
+            return answer;
+        }
+
+        private Backlog backlog() {
+            return leader.fixture.state().backlogs().find(QUEUE).orElseThrow();
+        }
+
+        void toItsEnd() throws IOException {
+            for (int step = 0; step < STEPS; step++) {
+                step(random.nextInt(100));
+                compare();
+            }
+            finishAll();
+            assertThat(leader.fixture.state().logs().require(DEAD_LETTERS).end())
+                    .as("dead letters")
+                    .isEqualTo(buried);
+            follow(follower);
+            leader.fixture.checkpoint(leader.store);
+            follower.fixture.checkpoint(follower.store);
+            assertThat(follower.store.load()).isEqualTo(leader.store.load());
+            assertThat(leader.store.load().rows(Backlogs.PAGES))
+                    .as("pages of a queue that is done")
+                    .hasSize(1);
+        }
+
+        private void step(int dice) throws IOException {
+            now += random.nextInt(10);
+            if (dice < 12) {
+                publish();
+            } else if (dice < 37) {
+                lease(1 + random.nextInt(6), random.nextInt(2));
+            } else if (dice < 80) {
+                settleAny();
+            } else if (dice < 83) {
+                now += random.nextInt(300);
+            } else if (dice < 89) {
+                bury();
+            } else if (dice < 91) {
+                redrive();
+            } else if (dice < 95) {
+                leader.fixture.checkpoint(leader.store);
+            } else if (dice < 97) {
+                cutPower();
+            } else {
+                changeLeader();
+            }
+        }
+
+        private void publish() {
+            for (int i = random.nextInt(5); i > 0; i--) {
+                published.add(new Arrival(
+                        FIRST + published.size(),
+                        random.nextInt(5),
+                        10,
+                        now,
+                        random.nextInt(8) == 0 ? 1 + random.nextInt(300) : 0));
+            }
+        }
+
+        private List<Verdict> lease(int messagesMax, int held) {
+            // Whoever proposes may not have seen what another has had admitted.
+            int from = Math.max(0, model.size() - random.nextInt(3));
+            Admission admission = new Admission(
+                    FIRST + from, FIRST + published.size(), List.copyOf(published.subList(from, published.size())));
+            Want want = new Want(
+                    new Lease(log.size(), random.nextInt(3), "worker", 50 + random.nextInt(200)),
+                    messagesMax,
+                    1000,
+                    held,
+                    true,
+                    random.nextBoolean());
+            List<Granted> granted = commit(new LeaseCommand(QUEUE, now, retries, admission, List.of(want)))
+                    .get(0);
+
+            published.subList(model.size(), published.size()).forEach(model::admit);
+            model.passTime(now);
+            if (held == 0 && granted.isEmpty()) {
+                assertThat(IntStream.range(0, model.size()).mapToObj(model::state))
+                        .doesNotContain(DeliveryState.READY);
+            }
+            for (Granted each : granted) {
+                model.leased((int) each.offset() - FIRST, want, now);
+                assertThat(each.attempt() == 1 || each.attempt() < retries.maxAttempts() || granted.size() == 1)
+                        .as("a last attempt comes alone")
+                        .isTrue();
+            }
+            List<Verdict> acks = granted.stream()
+                    .map(each -> new Verdict(each.offset(), want.lease().id(), Verb.ACK))
+                    .toList();
+            tokens.addAll(acks);
+            return acks;
+        }
+
+        private void settleAny() {
+            if (!tokens.isEmpty()) {
+                settle(
+                        any(tokens.subList(random.nextInt(5) == 0 ? 0 : Math.max(0, tokens.size() - 5), tokens.size())),
+                        any(VERBS));
+            }
+        }
+
+        private void settle(Verdict token, Verb verb) {
+            Optional<Duration> delay = Optional.of(Duration.ofMillis(1 + random.nextInt(200)));
+            int number = (int) token.offset() - FIRST;
+            var answer = commit(new SettleCommand(
+                            QUEUE,
+                            now,
+                            retries,
+                            List.of(new Verdict(token.offset(), token.leaseId(), verb, delay, "why"))))
+                    .get(0);
+
+            boolean applies = model.settle(new Verdict(number, token.leaseId(), verb, delay, ""), now);
+            assertThat(answer)
+                    .as("%s of %s", verb, token)
+                    .isEqualTo(applies ? Optional.of(model.state(number)) : Optional.empty());
+        }
+
+        private void bury() {
+            List<Source> dead = backlog().list(Status.UNBURIED, 0, 3).stream()
+                    .map(item -> new Source(item.offset(), item.content(), 10))
+                    .toList();
+            if (!dead.isEmpty()) {
+                burials.add(new CopyMessagesCommand(
+                        QUEUE,
+                        Purpose.BURY,
+                        dead,
+                        DEAD_LETTERS,
+                        RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
+                assertThat(commit(burials.get(burials.size() - 1))).isTrue();
+                buried += dead.size();
+                assertThat(commit(any(burials))).as("a burial that comes again").isFalse();
+            }
+        }
+
+        private void redrive() {
+            commit(new RedriveCommand(QUEUE, now, Step.START, Optional.empty(), 1000));
+            model.redrive();
+        }
+
+        /** The checkpoint goes the way that it would to another node. */
+        private void cutPower() throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            StateImageCodec.encode(leader.store.load(), new DataOutputStream(bytes));
+            StateImage image =
+                    StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+            leader.fixture = StateFixture.restore(
+                    leader.fixture.disk().afterPowerCut(any(List.of(Survival.values())), random), image);
+            follow(leader);
+        }
+
+        private void changeLeader() {
+            Replica next = follower;
+            follow(next);
+            follower = leader;
+            leader = next;
+            now += random.nextInt(100) - 50;
+        }
+
+        private void follow(Replica replica) {
+            for (int i = (int) replica.fixture.position().index(); i < log.size(); i++) {
+                assertThat(replica.fixture.answer(StateFixture.journaled(log.get(i))))
+                        .as("answer %d", i)
+                        .isEqualTo(answers.get(i));
+            }
+            replica.fixture.state().reveal();
+        }
+
+        private void compare() {
+            Backlog backlog = backlog();
+            for (int number = 0; number < model.size(); number++) {
+                Optional<Item> item = backlog.find(FIRST + number);
+                DeliveryState state = item.isPresent()
+                        ? item.get().status().shown()
+                        : backlog.endOf(FIRST + number).orElseThrow();
+                seen.add(state);
+                if (state != model.state(number)
+                        || (item.isPresent() && item.get().attempts() != model.attempts(number))) {
+                    throw new AssertionError("message %d is %s, and in the model %s after %d attempts: %s"
+                            .formatted(number, state, model.state(number), model.attempts(number), item));
+                }
+            }
+        }
+
+        private void finishAll() {
+            now += 1000;
+            lease(0, 1);
+            redrive();
+            for (List<Verdict> acks = lease(10, 0); !acks.isEmpty(); acks = lease(10, 0)) {
+                acks.forEach(ack -> settle(ack, Verb.ACK));
+            }
+            compare();
+            assertThat(IntStream.range(0, published.size()).filter(model::isOpen))
+                    .as("never delivered")
+                    .isEmpty();
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.mq.grpc;
+
+import static io.mq.grpc.FailedCallAssert.assertThatCall;
+import static io.mq.grpc.FailedCallAssert.assertThatEnd;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.mq.core.error.Reason;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Credit;
+import io.mq.proto.DeleteTopicRequest;
+import io.mq.proto.ExplainDeliveryRequest;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.Message;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.QueueFigures;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import io.mq.proto.Settlements;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class QueueStreamTest {
+    @RegisterExtension
+    private final ServerFixture server = ServerFixture.with("mq.limits.message-bytes-max=3MiB");
+
+    private static final class Work extends Conversation<ConsumeRequest, ConsumeResponse> {
+        Work(boolean reads) {
+            super(reads);
+        }
+
+        List<Message> leased() throws InterruptedException {
+            ConsumeResponse response = next();
+            return response.hasLeased() ? response.getLeased().getMessagesList() : leased();
+        }
+
+        void settle(List<Message> messages, Action action) {
+            send(ConsumeRequest.newBuilder()
+                    .setSettle(Settlements.newBuilder()
+                            .addAllSettlements(messages.stream()
+                                    .map(message -> settlement(message.getToken(), action))
+                                    .toList()))
+                    .build());
+        }
+    }
+
+    @BeforeEach
+    void createTopic() {
+        server.createTopic("t", 1);
+    }
+
+    private static Settlement settlement(String token, Action action) {
+        return Settlement.newBuilder().setToken(token).setAction(action).build();
+    }
+
+    private static ConsumeInit.Builder init(int prefetch) {
+        return ConsumeInit.newBuilder()
+                .addTopics("t")
+                .setConsumerGroup("g")
+                .setAckMode(AckMode.QUEUE)
+                .setPrefetch(prefetch);
+    }
+
+    private Work open(ConsumeInit.Builder init, boolean reads) {
+        Work work = new Work(reads);
+        MessageQueueServiceGrpc.newStub(server.newChannel()).consume(work);
+        work.send(ConsumeRequest.newBuilder().setInit(init).build());
+        return work;
+    }
+
+    private Work ready(ConsumeInit.Builder init) throws InterruptedException {
+        Work work = open(init, true);
+        assertThat(work.next().hasReady()).isTrue();
+        return work;
+    }
+
+    private static ReceiveRequest.Builder receive() {
+        return ReceiveRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .setWait(Times.toProto(Duration.ofSeconds(20)));
+    }
+
+    private QueueFigures figures() {
+        return server.queue().describeConsumerGroup(Requests.describeGroup("g")).getQueues(0);
+    }
+
+    @Test
+    void creditBoundsWhatIsSentAndExplainSaysSo() throws Exception {
+        server.fill("t", 5, 10);
+        Work work = ready(init(0));
+
+        work.send(ConsumeRequest.newBuilder()
+                .setCredit(Credit.newBuilder().setMessages(2).setBytes(1 << 20))
+                .build());
+
+        assertThat(work.leased()).hasSize(2);
+        await().untilAsserted(() -> assertThat(server.queue()
+                        .explainDelivery(ExplainDeliveryRequest.newBuilder()
+                                .setTopic("t")
+                                .setConsumerGroup("g")
+                                .setOffset(2)
+                                .build())
+                        .getText())
+                .contains("no credit"));
+        assertThat(figures().getLeased()).isEqualTo(2);
+    }
+
+    @Test
+    void moreWorkersThanPartitionsShareTheWork() throws Exception {
+        List<Work> workers = List.of(ready(init(10)), ready(init(10)), ready(init(10)));
+
+        server.queue()
+                .publishBatch(PublishBatchRequest.newBuilder()
+                        .setTopic("t")
+                        .setBatch(ProducedBatches.of("a", "b", "c"))
+                        .build());
+
+        for (Work work : workers) {
+            assertThat(work.leased()).hasSize(1);
+        }
+        assertThat(server.queue()
+                        .describeConsumerGroup(Requests.describeGroup("g"))
+                        .getMembersCount())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void workerThatFinishesReleasesAndOneThatVanishesCostsAnAttempt() throws Exception {
+        server.publish("t", "a");
+        Work finishing = ready(init(1));
+        finishing.leased();
+        finishing.complete();
+        finishing.awaitEnd();
+
+        Work vanishing = ready(init(1).setLease(Times.toProto(Duration.ofHours(1))));
+        assertThat(vanishing.leased().get(0).getDeliveryAttempt()).isOne();
+        vanishing.cancel();
+
+        assertThat(server.queue().receive(receive().build()).getMessages(0).getDeliveryAttempt())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void nackTakesBackTheRestOfAKeysRunWithoutAnAttempt() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            server.queue()
+                    .publish(Requests.message("t", "m")
+                            .setKey(ByteString.copyFromUtf8("k"))
+                            .build());
+        }
+        Work work = ready(init(10).setKeyRuns(true));
+        List<Message> run = work.leased();
+
+        work.settle(run.subList(0, 1), Action.NACK);
+        work.settle(run.subList(1, 3), Action.ACK);
+
+        assertThat(work.leased()).extracting(Message::getDeliveryAttempt).containsExactly(2, 1, 1);
+    }
+
+    @Test
+    void workerThatReadsNothingIsSentLittleAndHoldsNobodyUp() throws Exception {
+        open(init(1000), false).next();
+        server.fill("t", 200, 100_000);
+
+        assertThat(server.queue().receive(receive().build()).getMessagesCount()).isOne();
+        assertThat(figures().getLeased()).isLessThan(100);
+    }
+
+    @Test
+    void largeMessagesComeOneAtATime() throws Exception {
+        server.fill("t", 3, 2 << 20);
+
+        assertThat(server.queue().receive(receive().setMessagesMax(9).build()).getMessagesCount())
+                .isOne();
+        Work work = ready(init(9));
+        assertThat(work.leased()).hasSize(1);
+        assertThat(work.leased()).hasSize(1);
+    }
+
+    @Test
+    void receiveThatWasGivenUpTakesNothing() {
+        var waiting = server.futures().receive(receive().build());
+        await().until(() -> server.broker().status().subscriptions() == 1);
+        waiting.cancel(true);
+        await().until(() -> server.broker().status().subscriptions() == 0);
+
+        server.publish("t", "a");
+
+        assertThat(server.queue().receive(receive().build()).getMessages(0).getDeliveryAttempt())
+                .isOne();
+    }
+
+    @Test
+    void eachSettlementIsAnsweredByItself() {
+        server.publish("t", "a");
+        String token = server.queue().receive(receive().build()).getMessages(0).getToken();
+
+        var results = server.queue()
+                .settle(SettleRequest.newBuilder()
+                        .setTopic("t")
+                        .setConsumerGroup("g")
+                        .addAllSettlements(Stream.of("<b>", "1-7-0-1", token, token)
+                                .map(each -> settlement(each, Action.ACK))
+                                .toList())
+                        .build());
+
+        assertThat(results.getResultsList())
+                .extracting(result -> result.getFailed().getReason())
+                .containsExactly("INVALID_FIELD", "INVALID_FIELD", "", "LEASE_LOST");
+    }
+
+    @Test
+    void badRequestsNameTheirFieldAndCreateNothing() throws Exception {
+        assertThatCall(() ->
+                        server.queue().receive(receive().setMessagesMax(1001).build()))
+                .names("messages_max");
+        assertThatCall(() -> server.queue()
+                        .receive(receive()
+                                .setLease(Times.toProto(Duration.ofDays(1)))
+                                .build()))
+                .names("lease");
+        assertThatCall(() -> server.queue().receive(receive().setTopic("none").build()))
+                .hasReason(Reason.TOPIC_NOT_FOUND);
+        assertThatCall(() -> server.queue()
+                        .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("g")
+                                .setSettings(GroupSettings.newBuilder().setFilter("a = "))
+                                .build()))
+                .names("filter");
+        assertThatEnd(open(init(-1), true).awaitFailure()).names("prefetch");
+        assertThatEnd(open(init(1).addTopics("u"), true).awaitFailure()).names("topics");
+
+        assertThat(server.broker().groups().names()).isEmpty();
+    }
+
+    @Test
+    void queueGroupRefusesALogsConsumerAndEndsWithItsTopic() throws Exception {
+        Work work = ready(init(1));
+
+        assertThatEnd(open(init(0).setAckMode(AckMode.LOG), true).awaitFailure())
+                .hasReason(Reason.WRONG_ACK_MODE);
+        server.queue().deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+
+        assertThatEnd(work.awaitFailure()).hasReason(Reason.TOPIC_DELETED);
+    }
+}
