@@ -47,6 +47,9 @@ final class AssignedPartition {
     /** Bytes of what was received and not handed out. */
     long receivedBytes;
 
+    /** The messages in those bytes. */
+    long receivedMessages;
+
     /** Whether the application was told of the assignment, so that messages may follow. */
     boolean announced;
 
@@ -111,11 +114,9 @@ final class AssignedPartition {
     void dropReceived() {
         received.clear();
         receivedBytes = 0;
+receivedMessages = 0;
     }
 
-    long receivedMessages() {
-        return received.stream().mapToLong(RecordBatch::count).sum();
-    }
 
     /** How far the partition was received. */
     Position toPosition() {

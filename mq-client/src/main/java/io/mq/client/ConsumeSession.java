@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * A consumer's side of the conversation with the server, over one stream after the other. Where a cluster has several
  * leaders, that stream only says which partitions the consumer has, and {@link ConsumeLanes} bring their messages.
  *
- * <p>Confined to the loop, but for {@link #start} and {@link #renewCredit}.
+ * <p>Confined to the loop, but for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
 final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
 
@@ -315,6 +315,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (credit.isDue() || lanes.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
         }
+    }
+
+    /** Keeps paused partitions from holding the credit of this one's stream. Safe for use by any thread. */
+    void makeRoomBeside(TopicPartition partition) {
+        buffer.makeRoomBeside(partition);
+        renewCredit();
     }
 
     private void giveCredit() {

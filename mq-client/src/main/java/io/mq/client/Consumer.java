@@ -274,6 +274,7 @@ public final class Consumer implements AutoCloseable {
     /** Hands out no more of this partition until it is resumed. Does nothing where it is not assigned. */
     public void pause(TopicPartition partition) {
         assignments.setPaused(partition, true);
+        session.makeRoomBeside(partition);
     }
 
     /** Goes on where it was paused. */
@@ -281,6 +282,7 @@ public final class Consumer implements AutoCloseable {
         if (assignments.setPaused(partition, false)) {
             connection.loop().execute(() -> session.fillHoles("what was dropped while paused is to come again"));
         }
+        session.makeRoomBeside(partition);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import java.util.List;
+import java.util.stream.Stream;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import java.lang.System.Logger;
@@ -43,6 +45,7 @@ final class ReceiveBuffer {
             }
             partition.received.addAll(batches.batches());
             partition.receivedBytes += batches.bytes();
+partition.receivedMessages += batches.messages();
             line.enter(partition);
         });
     }
@@ -56,12 +59,39 @@ final class ReceiveBuffer {
         return isMoved ? assignments.move(partition, fromOffset) : partition;
     }
 
-    /** A paused partition may not take all the credit from the others. */
+    /** Paused partitions may not take all the credit from the others. */
     private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
         boolean isTooMuch = partition.hasHole
-                || (partition.paused && partition.receivedBytes + batches.bytes() > partition.credit.windowBytes() / 4);
+                || (partition.paused && !mayPausedKeep(partition.credit, batches.messages(), batches.bytes()));
         partition.hasHole = isTooMuch;
         return isTooMuch;
+    }
+
+    /** Whether the paused partitions of a stream may keep what they have, and so much more. */
+    private boolean mayPausedKeep(TakenCredit credit, long moreMessages, long moreBytes) {
+        List<AssignedPartition> paused = sharing(credit).filter(partition -> partition.paused).toList();
+        return credit.canSpare(
+                moreMessages + paused.stream().mapToLong(partition -> partition.receivedMessages).sum(),
+                moreBytes + paused.stream().mapToLong(partition -> partition.receivedBytes).sum());
+    }
+
+    private Stream<AssignedPartition> sharing(TakenCredit credit) {
+        return assignments.all().stream().filter(partition -> partition.credit == credit);
+    }
+
+    /** Drops what partitions had received before they were paused, where others of this one's stream need the credit. */
+    void makeRoomBeside(TopicPartition name) {
+        lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
+    }
+
+    private void makeRoom(TakenCredit credit) {
+        if (mayPausedKeep(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
+            return;
+        }
+        sharing(credit).filter(partition -> partition.paused && !partition.received.isEmpty()).forEach(partition -> {
+            credit.takeInVain(partition);
+            partition.hasHole = true;
+        });
     }
 
     // ---- out
@@ -116,6 +146,7 @@ final class ReceiveBuffer {
             }
             RecordBatch received = partition.received.remove();
             partition.receivedBytes -= received.sizeInBytes();
+partition.receivedMessages -= received.count();
             partition.credit.take(received);
             // Batches that end below the position were handed out before the stream broke.
             if (received.nextOffset() > partition.position) {

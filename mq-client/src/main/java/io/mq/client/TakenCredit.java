@@ -38,14 +38,15 @@ final class TakenCredit {
 
     /** Counts, and drops, what was received of a partition and not handed out. */
     void takeInVain(AssignedPartition partition) {
-        messages += partition.receivedMessages();
+        messages += partition.receivedMessages;
         bytes += partition.receivedBytes;
         partition.dropReceived();
         partition.current = null;
     }
 
-    long windowBytes() {
-        return windowBytes;
+    /** Whether paused partitions may keep so much: the others must be able to use more than half, or no credit is due. */
+    boolean canSpare(long keptMessages, long keptBytes) {
+        return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
     }
 
     /** The credit of a new stream: all of it, less what these partitions still have from the stream before. */
@@ -53,7 +54,7 @@ final class TakenCredit {
         return lock.get(() -> {
             messages = windowMessages
                     - partitions.stream()
-                            .mapToLong(AssignedPartition::receivedMessages)
+                            .mapToLong(partition -> partition.receivedMessages)
                             .sum();
             bytes = windowBytes
                     - partitions.stream()
