@@ -35,7 +35,9 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
             MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPeekMethod().getFullMethodName());
+            MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName());
 
     private record Ends(SocketAddress local, SocketAddress remote) {}
 

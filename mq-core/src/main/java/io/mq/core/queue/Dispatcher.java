@@ -107,6 +107,13 @@ final class Dispatcher {
         turns.wake();
     }
 
+    /** Only within a turn. */
+    boolean hasStreamOf(String name) {
+        return members.stream()
+                .anyMatch(member ->
+                        member instanceof Membership && member.request.name().equals(name));
+    }
+
     private long nanoTime() {
         return context.delivery().nanoClock().getAsLong();
     }

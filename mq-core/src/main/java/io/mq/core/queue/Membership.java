@@ -74,7 +74,8 @@ public final class Membership extends Member {
 
     public void leave(Parting parting) {
         dispatcher.remove(this, topic -> {
-            if (parting != Parting.SENT_AWAY) {
+            // A dead connection may be noticed long after its worker has come back by another.
+            if (parting == Parting.FINISHED || (parting == Parting.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(
                         partition -> backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, parting)));
             }

@@ -37,7 +37,9 @@ abstract class QueueFixture {
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        fixture = new BrokerFixture(directory).set(RetentionSettings.INTERVAL.key(), "100ms");
+        fixture = new BrokerFixture(directory)
+                .set(RetentionSettings.INTERVAL.key(), "100ms")
+                .set(RetentionSettings.RETENTION.key(), "7d");
         fixture.start();
         fixture.create(TOPIC, 1);
     }
