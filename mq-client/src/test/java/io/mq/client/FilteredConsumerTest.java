@@ -55,15 +55,15 @@ class FilteredConsumerTest extends WithRealBroker {
         return read;
     }
 
-    private void awaitNoLag() {
-        soon(() -> assertThat(admin.describeGroup(READERS).join().lag()).isZero());
+    private void awaitLastCommitted() {
+        soon(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed()).hasValue(read.get(read.size() - 1) + 1));
     }
 
     @Test
     void pollsGoOverGapsAndASeekMayEndInOne() {
         soon(() -> assertThat(polled()).isEqualTo(wanted(0, COUNT)));
         consumer.commitSync();
-        awaitNoLag();
+        awaitLastCommitted();
         read.clear();
 
         consumer.seek(new TopicPartition(TOPIC, 0), StartFrom.offset(507)).join();
@@ -75,7 +75,7 @@ class FilteredConsumerTest extends WithRealBroker {
     void listenerGetsEachMessageOnceThroughARestart() throws IOException {
         consumer.listen(message -> read.add(message.offset()));
         soon(() -> assertThat(read).isEqualTo(wanted(0, COUNT)));
-        awaitNoLag();
+        awaitLastCommitted();
 
         broker.stop();
         broker.start();

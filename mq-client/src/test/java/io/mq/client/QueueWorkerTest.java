@@ -288,12 +288,12 @@ class QueueWorkerTest extends WithRealBroker {
 
         assertThatThrownBy(worker.ended()::join)
                 .hasCauseInstanceOf(MqException.class)
-                .hasMessageContaining("NOT_FOUND");
+                .hasMessageContaining("TOPIC_DELETED");
     }
 
     @Test
     void whatCannotWorkIsRefused() {
-        admin.alterGroup("readers", GroupSettings.NONE.withAckMode(AckMode.LOG)).join();
+        client.consumer(ConsumerConfig.group("readers", TOPIC).build());
 
         assertThatThrownBy(() -> work(WorkerConfig.group("readers", TOPIC), message -> {}))
                 .hasMessageContaining("WRONG_ACK_MODE");
