@@ -73,6 +73,7 @@ public final class Sieve {
      */
     public long resumeAt(SegmentLog log, LogSlice slice, long nextOffset) throws IOException {
 RecordBatch last = slice.batches().get(slice.batches().size() - 1);
-        return hasExpired(last) ? Math.max(nextOffset, log.offsetAtTime(nowMillis - ttlMillis + 1)) : nextOffset;
+        if (!hasExpired(last)) { return nextOffset; }
+return Math.max(nextOffset, Math.min(log.offsetAtTime(nowMillis - ttlMillis + 1), log.end()));
     }
 }

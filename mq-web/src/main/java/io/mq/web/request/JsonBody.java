@@ -86,7 +86,8 @@ public class JsonBody implements MessageBodyReader<Record> {
                 throw Field.invalid(field.name(), "is there more than once");
             }
             isGiven[member] = true;
-            values[member] = value(parser, parser.next(), field);
+            Event first = parser.next();
+values[member] = field.type() == List.class && first != Event.VALUE_NULL ? list(parser, first, field.name(), members.elementType(member)) : value(parser, first, field);
         }
         for (int member = 0; member < values.length; member++) {
             if (values[member] == null) {
@@ -109,9 +110,6 @@ public class JsonBody implements MessageBodyReader<Record> {
                     ? texts(parser, field.name())
                     : object(parser, Members.of(field.type().asSubclass(Record.class)), field.name() + ".");
         }
-        if (field.type() == List.class) {
-            return list(parser, event, field.name());
-        }
         return switch (event) {
             case VALUE_STRING -> field.read(Form.TEXT, text(parser, field.name()));
             case VALUE_NUMBER -> field.read(Form.NUMBER, parser.getString());
@@ -121,19 +119,21 @@ public class JsonBody implements MessageBodyReader<Record> {
         };
     }
 
-    /** A list of texts; one alone may stand without brackets. */
-    private static List<String> list(JsonParser parser, Event first, String name) {
-        Field element = new Field(name, String.class, true, Optional.empty());
-        if (first != Event.START_ARRAY) {
-            return List.of((String) value(parser, first, element));
-        }
-        List<String> texts = new ArrayList<>();
-        for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
-            Object value = value(parser, event, element);
-            texts.add(value == null ? (String) element.absent() : (String) value);
-        }
-        return texts;
-    }
+/** A list of texts or objects; one alone may stand without brackets. */
+private static List<Object> list(JsonParser parser, Event first, String name, Class<?> type) {
+if (first != Event.START_ARRAY) { return List.of(element(parser, first, name, type)); }
+List<Object> elements = new ArrayList<>();
+for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
+elements.add(element(parser, event, type.isRecord() ? name + "[" + elements.size() + "]" : name, type));
+}
+return elements;
+}
+
+private static Object element(JsonParser parser, Event event, String name, Class<?> type) {
+Field field = new Field(name, type, true, Optional.empty());
+Object value = value(parser, event, field);
+return value == null ? field.absent() : value;
+}
 
     private static Map<String, String> texts(JsonParser parser, String name) {
         Map<String, String> texts = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.mq.web.request;
 
+import java.lang.reflect.ParameterizedType;
 import io.mq.core.error.BrokerException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -55,7 +56,13 @@ final class Members<T extends Record> {
                 : Stream.of(field.name());
     }
 
-    int count() {
+/** What a member that is a list has in it. */
+Class<?> elementType(int member) {
+ParameterizedType list = (ParameterizedType) constructor.getDeclaringClass().getRecordComponents()[member].getGenericType();
+return (Class<?>) list.getActualTypeArguments()[0];
+}
+
+int count() {
         return fields.size();
     }
 
