@@ -35,7 +35,7 @@ public final class RecordCodec {
     private RecordCodec() {}
 
     /** As it is encoded. */
-public static int sizeOf(Record record) {
+    public static int sizeOf(Record record) {
         int size = fieldSize(record.payload().remaining());
         for (Header header : record.headers()) {
             size += fieldSize(entrySize(header));

@@ -74,11 +74,15 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule placementKnowsNobody = arrows("placement");
 
-@ArchTest static final ArchRule filterKnowsErrors = arrows("filter", "error");
+    @ArchTest
+    static final ArchRule filterKnowsErrors = arrows("filter", "error");
 
-@ArchTest static final ArchRule backlogKnowsCommandsAndNoDisk = arrows("backlog", "command", "message");
+    @ArchTest
+    static final ArchRule backlogKnowsCommandsAndNoDisk = arrows("backlog", "command", "message");
 
-@ArchTest static final ArchRule queueKnowsStateAndDelivery = arrows("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
+    @ArchTest
+    static final ArchRule queueKnowsStateAndDelivery =
+            arrows("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
 
     @ArchTest
     static final ArchRule clusterKnowsErrors = arrows("cluster", "error");

@@ -62,12 +62,12 @@ final class Answers {
         send(caller, () -> caughtUp.get().thenApplyAsync(done -> call.get(), queries));
     }
 
-/** Answers with what may be large, and is read again where it has to wait for memory. */
-<T extends MessageLite> void sendLarge(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> reader) {
-Outlet outlet = Outlets.ofCurrentCall();
-ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) caller;
-call.setOnCloseHandler(outlet::end);
-call.setOnCancelHandler(outlet::end);
-send(caller, () -> outlet.read(reader, MessageLite::getSerializedSize));
-}
+    /** Answers with what may be large, and is read again where it has to wait for memory. */
+    <T extends MessageLite> void sendLarge(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> reader) {
+        Outlet outlet = Outlets.ofCurrentCall();
+        ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) caller;
+        call.setOnCloseHandler(outlet::end);
+        call.setOnCancelHandler(outlet::end);
+        send(caller, () -> outlet.read(reader, MessageLite::getSerializedSize));
+    }
 }

@@ -1,65 +1,114 @@
 package io.mq.grpc;
 
-import io.mq.proto.ListQueuedMessagesResponse;
-import io.mq.core.queue.ListedMessage;
-import io.mq.proto.QueuedMessage;
-import io.mq.core.queue.Listing;
-import io.mq.proto.ChangedMessages;
-import java.util.List;
-import io.mq.proto.ListQueuedMessagesRequest;
-import io.mq.core.message.DeliveryState;
 import io.mq.core.backlog.RedriveProgress;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.Explanation;
-import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.proto.ChangedMessages;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.ListQueuedMessagesResponse;
+import io.mq.proto.QueuedMessage;
+import java.util.List;
 
 /** Translates what people ask and are told about the messages of a group. */
 final class BacklogMessages {
-private BacklogMessages() {}
+    private BacklogMessages() {}
 
-static List<MessagePlace> places(List<io.mq.proto.MessagePlace> places) { return places.stream().map(place -> new MessagePlace(place.getPartition(), place.getOffset())).toList(); }
+    static List<MessagePlace> places(List<io.mq.proto.MessagePlace> places) {
+        return places.stream()
+                .map(place -> new MessagePlace(place.getPartition(), place.getOffset()))
+                .toList();
+    }
 
-static Listing.Request request(ListQueuedMessagesRequest request) {
-return new Listing.Request(QueueMessages.constant("state", request.getState(), DeliveryState.values()), request.getSearch(), request.getPageSize(), request.getPageToken());
-}
+    static Listing.Request request(ListQueuedMessagesRequest request) {
+        return new Listing.Request(
+                QueueMessages.constant("state", request.getState(), DeliveryState.values()),
+                request.getSearch(),
+                request.getPageSize(),
+                request.getPageToken());
+    }
 
-static RedriveRequest request(io.mq.proto.RedriveRequest request) {
-return new RedriveRequest(QueueMessages.constant("action", request.getAction(), RedriveRequest.Action.values()), places(request.getMessagesList()), request.getPerSecond());
-}
+    static RedriveRequest request(io.mq.proto.RedriveRequest request) {
+        return new RedriveRequest(
+                QueueMessages.constant("action", request.getAction(), RedriveRequest.Action.values()),
+                places(request.getMessagesList()),
+                request.getPerSecond());
+    }
 
-static ChangedMessages changed(int count) { return ChangedMessages.newBuilder().setChanged(count).build(); }
+    static ChangedMessages changed(int count) {
+        return ChangedMessages.newBuilder().setChanged(count).build();
+    }
 
-static ListQueuedMessagesResponse toProto(Listing listing) {
-return ListQueuedMessagesResponse.newBuilder().setNextPageToken(listing.nextToken()).addAllMessages(listing.messages().stream().map(BacklogMessages::toProto).toList()).build();
-}
+    static ListQueuedMessagesResponse toProto(Listing listing) {
+        return ListQueuedMessagesResponse.newBuilder()
+                .setNextPageToken(listing.nextToken())
+                .addAllMessages(listing.messages().stream()
+                        .map(BacklogMessages::toProto)
+                        .toList())
+                .build();
+    }
 
-static QueuedMessage toProto(ListedMessage listed) {
-QueuedMessage.Builder answer = QueuedMessage.newBuilder().setMessage(QueueMessages.toProto(listed.message())).setExplanation(toProto(listed.explanation()));
-listed.original().map(RecordMessages::content).ifPresent(original -> {
-answer.getOriginalBuilder().setPayload(original.getPayload()).putAllHeaders(original.getHeadersMap());
-if (original.hasKey()) { answer.getOriginalBuilder().setKey(original.getKey()); }
-});
-return answer.build();
-}
+    static QueuedMessage toProto(ListedMessage listed) {
+        QueuedMessage.Builder answer = QueuedMessage.newBuilder()
+                .setMessage(QueueMessages.toProto(listed.message()))
+                .setExplanation(toProto(listed.explanation()));
+        listed.original().map(RecordMessages::content).ifPresent(original -> {
+            answer.getOriginalBuilder().setPayload(original.getPayload()).putAllHeaders(original.getHeadersMap());
+            if (original.hasKey()) {
+                answer.getOriginalBuilder().setKey(original.getKey());
+            }
+        });
+        return answer.build();
+    }
 
-static io.mq.proto.Explanation toProto(Explanation explanation) {
-var answer = io.mq.proto.Explanation.newBuilder().setState(io.mq.proto.DeliveryState.valueOf(explanation.state().name())).setText(explanation.text()).setAttempts(explanation.attempts()).setReason(explanation.reason());
-explanation.consumerId().ifPresent(answer::setConsumerId);
-explanation.until().map(Times::toProto).ifPresent(answer::setUntil);
-explanation.since().map(Times::toProto).ifPresent(answer::setSince);
-explanation.behindOffset().ifPresent(answer::setBehindOffset);
-explanation.cause().map(Object::toString).ifPresent(answer::setCause);
-explanation.deadLetter().ifPresent(place -> answer.getDeadLetterBuilder().setPartition(place.partition()).setOffset(place.offset()));
-return answer.build();
-}
+    static io.mq.proto.Explanation toProto(Explanation explanation) {
+        var answer = io.mq.proto.Explanation.newBuilder()
+                .setState(io.mq.proto.DeliveryState.valueOf(explanation.state().name()))
+                .setText(explanation.text())
+                .setAttempts(explanation.attempts())
+                .setReason(explanation.reason());
+        explanation.consumerId().ifPresent(answer::setConsumerId);
+        explanation.until().map(Times::toProto).ifPresent(answer::setUntil);
+        explanation.since().map(Times::toProto).ifPresent(answer::setSince);
+        explanation.behindOffset().ifPresent(answer::setBehindOffset);
+        explanation.cause().map(Object::toString).ifPresent(answer::setCause);
+        explanation
+                .deadLetter()
+                .ifPresent(place -> answer.getDeadLetterBuilder()
+                        .setPartition(place.partition())
+                        .setOffset(place.offset()));
+        return answer.build();
+    }
 
-static io.mq.proto.RedriveProgress toProto(RedriveProgress progress) {
-return io.mq.proto.RedriveProgress.newBuilder().setState(io.mq.proto.RedriveProgress.State.valueOf(progress.state().name())).setRedriven(progress.redriven()).setRemaining(progress.remaining()).build();
-}
+    static io.mq.proto.RedriveProgress toProto(RedriveProgress progress) {
+        return io.mq.proto.RedriveProgress.newBuilder()
+                .setState(io.mq.proto.RedriveProgress.State.valueOf(
+                        progress.state().name()))
+                .setRedriven(progress.redriven())
+                .setRemaining(progress.remaining())
+                .build();
+    }
 
-static io.mq.proto.QueueFigures toProto(QueueFigures queue) {
-return io.mq.proto.QueueFigures.newBuilder().setTopic(queue.topic()).setReady(queue.count(DeliveryState.READY)).setLeased(queue.count(DeliveryState.LEASED)).setDelayed(queue.count(DeliveryState.DELAYED)).setBlocked(queue.count(DeliveryState.BLOCKED)).setParked(queue.count(DeliveryState.PARKED)).setDead(queue.count(DeliveryState.DEAD)).setAcknowledged(queue.count(DeliveryState.DONE)).setFiltered(queue.count(DeliveryState.FILTERED)).setExpired(queue.count(DeliveryState.EXPIRED)).setRemoved(queue.count(DeliveryState.REMOVED))
-.setOldestAge(Times.toProto(queue.oldestAge())).setStateBytes(queue.stateBytes()).setRedrive(toProto(queue.redrive())).build();
-}
+    static io.mq.proto.QueueFigures toProto(QueueFigures queue) {
+        return io.mq.proto.QueueFigures.newBuilder()
+                .setTopic(queue.topic())
+                .setReady(queue.count(DeliveryState.READY))
+                .setLeased(queue.count(DeliveryState.LEASED))
+                .setDelayed(queue.count(DeliveryState.DELAYED))
+                .setBlocked(queue.count(DeliveryState.BLOCKED))
+                .setParked(queue.count(DeliveryState.PARKED))
+                .setDead(queue.count(DeliveryState.DEAD))
+                .setAcknowledged(queue.count(DeliveryState.DONE))
+                .setFiltered(queue.count(DeliveryState.FILTERED))
+                .setExpired(queue.count(DeliveryState.EXPIRED))
+                .setRemoved(queue.count(DeliveryState.REMOVED))
+                .setOldestAge(Times.toProto(queue.oldestAge()))
+                .setStateBytes(queue.stateBytes())
+                .setRedrive(toProto(queue.redrive()))
+                .build();
+    }
 }

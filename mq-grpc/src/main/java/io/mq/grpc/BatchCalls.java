@@ -74,10 +74,13 @@ final class BatchCalls {
 
     private StreamObserver<ConsumeRequest> consume(StreamObserver<RawAnswer> caller) {
         ServerCallStreamObserver<RawAnswer> call = (ServerCallStreamObserver<RawAnswer>) caller;
-Session session = calls.ofCurrentCall();
-String client = ClientAddress.ofCurrentCall();
-Outlet outlet = Outlets.ofCurrentCall();
-return new ConsumeCall(call, new ConsumeStream(session, homes, call, consumeConfig, sendBudget, client, outlet, loops.ifCurrent()), () -> new QueueStream(session, call, outlet, loops.near(), consumeConfig, client));
+        Session session = calls.ofCurrentCall();
+        String client = ClientAddress.ofCurrentCall();
+        Outlet outlet = Outlets.ofCurrentCall();
+        return new ConsumeCall(
+                call,
+                new ConsumeStream(session, homes, call, consumeConfig, sendBudget, client, outlet, loops.ifCurrent()),
+                () -> new QueueStream(session, call, outlet, loops.near(), consumeConfig, client));
     }
 
     private void fetch(FetchRequest request, StreamObserver<RawAnswer> caller) {
@@ -128,7 +131,8 @@ return new ConsumeCall(call, new ConsumeStream(session, homes, call, consumeConf
                             frame.topic(),
                             frame.partition(),
                             PublishStreamMessages.batch(frame, true),
-                            RecordMessages.durability(frame.durability()), frame.due())
+                            RecordMessages.durability(frame.durability()),
+                            frame.due())
                     .thenApply(PublishStreamMessages::toProto);
         });
     }

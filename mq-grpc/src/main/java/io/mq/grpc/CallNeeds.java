@@ -80,7 +80,17 @@ final class CallNeeds {
                 "Seek",
                 "ListConsumerGroups",
                 "DescribeConsumerGroup",
-                "DeleteConsumerGroup", "AlterConsumerGroup", "ExplainDelivery", "Receive", "Settle", "ListQueuedMessages", "FreeMessages", "SkipMessages", "EditMessage", "Redrive", "CancelScheduled");
+                "DeleteConsumerGroup",
+                "AlterConsumerGroup",
+                "ExplainDelivery",
+                "Receive",
+                "Settle",
+                "ListQueuedMessages",
+                "FreeMessages",
+                "SkipMessages",
+                "EditMessage",
+                "Redrive",
+                "CancelScheduled");
     }
 
     private void put(String service, Need need, String... methods) {

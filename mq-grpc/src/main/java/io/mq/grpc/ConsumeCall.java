@@ -1,9 +1,9 @@
 package io.mq.grpc;
 
-import io.grpc.stub.StreamObserver;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.proto.ConsumeRequest;
+import io.grpc.stub.StreamObserver;
 import io.mq.proto.AckMode;
+import io.mq.proto.ConsumeRequest;
 import java.util.function.Supplier;
 
 /**
@@ -12,31 +12,42 @@ import java.util.function.Supplier;
  * <p>Confined to the thread that serves the call.
  */
 final class ConsumeCall implements StreamObserver<ConsumeRequest> {
-/** Serves the call, and asks for each further request itself. */
-interface Mode extends StreamObserver<ConsumeRequest> {
-/** The socket has taken what was sent. */
-void drained();
+    /** Serves the call, and asks for each further request itself. */
+    interface Mode extends StreamObserver<ConsumeRequest> {
+        /** The socket has taken what was sent. */
+        void drained();
 
-void cancelled();
-}
+        void cancelled();
+    }
 
-private final ConsumeStream log;
-private final Supplier<QueueStream> queue;
-private Mode mode;
+    private final ConsumeStream log;
+    private final Supplier<QueueStream> queue;
+    private Mode mode;
 
-ConsumeCall(ServerCallStreamObserver<RawAnswer> call, ConsumeStream log, Supplier<QueueStream> queue) {
-this.log = log; this.queue = queue; this.mode = log;
-call.setOnReadyHandler(() -> mode.drained());
-call.setOnCancelHandler(() -> mode.cancelled());
-log.begin();
-}
+    ConsumeCall(ServerCallStreamObserver<RawAnswer> call, ConsumeStream log, Supplier<QueueStream> queue) {
+        this.log = log;
+        this.queue = queue;
+        this.mode = log;
+        call.setOnReadyHandler(() -> mode.drained());
+        call.setOnCancelHandler(() -> mode.cancelled());
+        log.begin();
+    }
 
-@Override public void onNext(ConsumeRequest request) {
-if (request.getInit().getAckMode() == AckMode.QUEUE && log.tryStandDown()) { mode = queue.get(); }
-mode.onNext(request);
-}
+    @Override
+    public void onNext(ConsumeRequest request) {
+        if (request.getInit().getAckMode() == AckMode.QUEUE && log.tryStandDown()) {
+            mode = queue.get();
+        }
+        mode.onNext(request);
+    }
 
-@Override public void onError(Throwable failure) { mode.onError(failure); }
+    @Override
+    public void onError(Throwable failure) {
+        mode.onError(failure);
+    }
 
-@Override public void onCompleted() { mode.onCompleted(); }
+    @Override
+    public void onCompleted() {
+        mode.onCompleted();
+    }
 }

@@ -3,7 +3,6 @@ package io.mq.grpc;
 import static io.mq.grpc.ConsumeMessages.invalid;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
@@ -96,7 +95,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
     synchronized void begin() {
         call.disableAutoRequest();
         call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
-        
+
         call.setOnCloseHandler(outlet::end);
         Executor loop = socket.orElse(Runnable::run);
         outlet.onAdmitted(() -> loop.execute(this::resume));
@@ -112,9 +111,16 @@ final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     /** Leaves the call to another mode, unless it has begun or ended. */
-synchronized boolean tryStandDown() { if (supply != null || hasEnded) { return false; } ended(); return true; }
+    synchronized boolean tryStandDown() {
+        if (supply != null || hasEnded) {
+            return false;
+        }
+        ended();
+        return true;
+    }
 
-@Override public synchronized void drained() {
+    @Override
+    public synchronized void drained() {
         outlet.ready();
         frameSize.drained();
         large.drained();
@@ -347,7 +353,8 @@ synchronized boolean tryStandDown() { if (supply != null || hasEnded) { return f
         }
     }
 
-    @Override public synchronized void cancelled() {
+    @Override
+    public synchronized void cancelled() {
         outlet.end();
         if (!hasEnded) {
             if (!outlet.isReset()) {

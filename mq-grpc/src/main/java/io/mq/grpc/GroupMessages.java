@@ -1,17 +1,17 @@
 package io.mq.grpc;
 
-import io.mq.core.message.GroupRecord;
-import java.util.Optional;
-import io.mq.core.message.RetryPolicy;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.RetryPolicy;
 import io.mq.proto.AckMode;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.FetchOffsetsResponse;
 import io.mq.proto.GroupMember;
 import java.util.List;
+import java.util.Optional;
 
 /** Translates what is said about consumer groups. */
 final class GroupMessages {
@@ -23,7 +23,9 @@ final class GroupMessages {
                 .setConsumerGroup(group.group())
                 .setLag(group.lag())
                 .addAllProblems(group.problems())
-                .setAckMode(AckMode.valueOf(group.kind().name())).setSettings(toProto(group.settings())); group.queues().forEach(queue -> answer.addQueues(BacklogMessages.toProto(queue)));
+                .setAckMode(AckMode.valueOf(group.kind().name()))
+                .setSettings(toProto(group.settings()));
+        group.queues().forEach(queue -> answer.addQueues(BacklogMessages.toProto(queue)));
         group.createdAt().map(Times::toProto).ifPresent(answer::setCreatedAt);
         group.members().forEach(member -> answer.addMembers(toProto(member)));
         group.partitions().forEach(partition -> answer.addPartitions(toProto(partition)));
@@ -60,19 +62,39 @@ final class GroupMessages {
         return answer.build();
     }
 
-static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {
-return new GroupSettings.Change(given(asked.getAckModeValue() != 0, asked.getAckMode()).map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
-given(asked.hasFilter(), asked.getFilter()), Times.optional("lease", asked.hasLease(), asked.getLease()), given(asked.hasPrefetch(), asked.getPrefetch()), given(asked.hasMaxAttempts(), asked.getMaxAttempts()),
-Times.optional("backoff", asked.hasBackoff(), asked.getBackoff()), Times.optional("backoff_max", asked.hasBackoffMax(), asked.getBackoffMax()),
-given(asked.getAfterLastAttemptValue() != 0, asked.getAfterLastAttempt()).map(then -> QueueMessages.constant("after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())), given(asked.hasBrakePercent(), asked.getBrakePercent()));
-}
+    static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {
+        return new GroupSettings.Change(
+                given(asked.getAckModeValue() != 0, asked.getAckMode())
+                        .map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
+                given(asked.hasFilter(), asked.getFilter()),
+                Times.optional("lease", asked.hasLease(), asked.getLease()),
+                given(asked.hasPrefetch(), asked.getPrefetch()),
+                given(asked.hasMaxAttempts(), asked.getMaxAttempts()),
+                Times.optional("backoff", asked.hasBackoff(), asked.getBackoff()),
+                Times.optional("backoff_max", asked.hasBackoffMax(), asked.getBackoffMax()),
+                given(asked.getAfterLastAttemptValue() != 0, asked.getAfterLastAttempt())
+                        .map(then -> QueueMessages.constant(
+                                "after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())),
+                given(asked.hasBrakePercent(), asked.getBrakePercent()));
+    }
 
-private static <T> Optional<T> given(boolean isSet, T value) { return isSet ? Optional.of(value) : Optional.empty(); }
+    private static <T> Optional<T> given(boolean isSet, T value) {
+        return isSet ? Optional.of(value) : Optional.empty();
+    }
 
-static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
-RetryPolicy retries = settings.retries();
-return io.mq.proto.GroupSettings.newBuilder().setAckMode(AckMode.valueOf(settings.kind().name())).setFilter(settings.filter()).setLease(Times.toProto(settings.lease())).setPrefetch(settings.prefetch())
-.setMaxAttempts(retries.maxAttempts()).setBackoff(Times.toProto(retries.backoff())).setBackoffMax(Times.toProto(retries.backoffMax()))
-.setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(retries.afterLastAttempt().name())).setBrakePercent(retries.brakePercent()).build();
-}
+    static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
+        RetryPolicy retries = settings.retries();
+        return io.mq.proto.GroupSettings.newBuilder()
+                .setAckMode(AckMode.valueOf(settings.kind().name()))
+                .setFilter(settings.filter())
+                .setLease(Times.toProto(settings.lease()))
+                .setPrefetch(settings.prefetch())
+                .setMaxAttempts(retries.maxAttempts())
+                .setBackoff(Times.toProto(retries.backoff()))
+                .setBackoffMax(Times.toProto(retries.backoffMax()))
+                .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(
+                        retries.afterLastAttempt().name()))
+                .setBrakePercent(retries.brakePercent())
+                .build();
+    }
 }

@@ -104,8 +104,8 @@ public final class GrpcServer implements Closeable {
         Outlets outlets = new Outlets(sendRoom);
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
-            ServerServiceDefinition queue = ReadRequests.of(
-                    batches.in(new QueueCalls(calls, answers).in(new MessageQueueService(answers, loops, calls, homes, queries).bindService())));
+            ServerServiceDefinition queue = ReadRequests.of(batches.in(new QueueCalls(calls, answers)
+                    .in(new MessageQueueService(answers, loops, calls, homes, queries).bindService())));
             Server server = builder(config, loops, outlets)
                     .protocolNegotiator(ConnectionStart.of(tls.server()))
                     .addServices(localServices(admin, health, lasting))

@@ -91,8 +91,11 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) caller;
         Outlet outlet = Outlets.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
-        if (calls.ofCurrentCall().queues().isQueue(request.getConsumerGroup())) { new QueueSubscriber(calls.ofCurrentCall(), call, outlet, loops.near(), timer).begin(request, client); return; }
-CompletableFuture<Subscription> opened = new CompletableFuture<>();
+        if (calls.ofCurrentCall().queues().isQueue(request.getConsumerGroup())) {
+            new QueueSubscriber(calls.ofCurrentCall(), call, outlet, loops.near(), timer).begin(request, client);
+            return;
+        }
+        CompletableFuture<Subscription> opened = new CompletableFuture<>();
         Session session = calls.ofCurrentCall().lasting(reason -> {
             var whenOpened = opened.thenAccept(subscription -> subscription.endLater(reason));
         });
@@ -145,14 +148,15 @@ CompletableFuture<Subscription> opened = new CompletableFuture<>();
     @Override
     public void peek(PeekRequest request, StreamObserver<PeekResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.sendLarge(caller,
-                        () -> session.peek(
-                                        request.getTopic(),
-                                        request.getPartition(),
-                                        StartPositions.of("from", request.getFrom()),
-                                        FetchMessages.messagesMax(request),
-                                        FetchMessages.PEEK_BYTES_MAX)
-                                .thenApply(FetchMessages::toProto));
+        answers.sendLarge(
+                caller,
+                () -> session.peek(
+                                request.getTopic(),
+                                request.getPartition(),
+                                StartPositions.of("from", request.getFrom()),
+                                FetchMessages.messagesMax(request),
+                                FetchMessages.PEEK_BYTES_MAX)
+                        .thenApply(FetchMessages::toProto));
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.mq.grpc;
 
-import com.google.protobuf.Timestamp;
-import io.mq.core.message.Due;
 import com.google.protobuf.Duration;
+import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.mq.batch.BatchParser;
 import io.mq.batch.InvalidBatchException;
@@ -10,6 +9,7 @@ import io.mq.batch.ProtoInput;
 import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Due;
 import io.mq.proto.Durability;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishFrame;
@@ -118,7 +118,8 @@ final class PublishMarshallers {
     }
 
     private static ReceivedFrame batchRequest(ProtoInput in) throws IOException {
-        String topic = "";Due due = Due.NOW;
+        String topic = "";
+        Due due = Due.NOW;
         OptionalInt partition = OptionalInt.empty();
         RecordBatch batch = null;
         Durability durability = Durability.DURABILITY_UNSPECIFIED;
@@ -132,8 +133,11 @@ final class PublishMarshallers {
                 batch = BatchParser.parse(in.message());
             } else if (tag == varint(PublishBatchRequest.DURABILITY_FIELD_NUMBER)) {
                 durability = durability(in);
-            } else if (tag == lengthDelimited(PublishBatchRequest.DELIVER_AT_FIELD_NUMBER)) { due = RecordMessages.due(Timestamp.parseFrom(bytes(in))); }
-else if (tag == lengthDelimited(PublishBatchRequest.DELAY_FIELD_NUMBER)) { due = RecordMessages.due(Duration.parseFrom(bytes(in))); } else {
+            } else if (tag == lengthDelimited(PublishBatchRequest.DELIVER_AT_FIELD_NUMBER)) {
+                due = RecordMessages.due(Timestamp.parseFrom(bytes(in)));
+            } else if (tag == lengthDelimited(PublishBatchRequest.DELAY_FIELD_NUMBER)) {
+                due = RecordMessages.due(Duration.parseFrom(bytes(in)));
+            } else {
                 in.skip(tag);
             }
         }

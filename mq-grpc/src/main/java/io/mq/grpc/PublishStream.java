@@ -173,7 +173,8 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
                     topic,
                     frame.partition(),
                     PublishStreamMessages.batch(frame, hasProducer),
-                    RecordMessages.durability(frame.durability()), frame.due());
+                    RecordMessages.durability(frame.durability()),
+                    frame.due());
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -100,7 +100,8 @@ final class PublishStreamMessages {
                 .setBaseOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))
                 .setDurability(RecordMessages.toProto(published.durability()))
-                .setDuplicate(published.isDuplicate()).setScheduleId(published.scheduleId().orElse(""))
+                .setDuplicate(published.isDuplicate())
+                .setScheduleId(published.scheduleId().orElse(""))
                 .build();
     }
 }

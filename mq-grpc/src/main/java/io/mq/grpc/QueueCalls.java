@@ -1,73 +1,131 @@
 package io.mq.grpc;
 
-import io.mq.proto.ReceiveResponse;
-import io.grpc.stub.StreamObserver;
-import io.mq.core.queue.Parcel;
-import io.mq.proto.ListQueuedMessagesRequest;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.ServerServiceDefinition;
-import io.mq.proto.QueuedMessage;
-import io.mq.proto.CancelScheduledResponse;
-import io.mq.proto.MessageQueueServiceGrpc;
-import io.mq.proto.EditMessageRequest;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
-import io.mq.core.session.Session;
-import java.util.concurrent.CompletableFuture;
-import io.mq.proto.ListQueuedMessagesResponse;
-import java.util.Optional;
-import io.mq.proto.ReceiveRequest;
+import io.grpc.stub.StreamObserver;
 import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.Parcel;
+import io.mq.core.session.Session;
+import io.mq.proto.CancelScheduledResponse;
+import io.mq.proto.EditMessageRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.ListQueuedMessagesResponse;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.QueuedMessage;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.ReceiveResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The single calls about queue groups and scheduled messages. */
 final class QueueCalls {
-private final SignedCalls calls;
-private final Answers answers;
+    private final SignedCalls calls;
+    private final Answers answers;
 
-QueueCalls(SignedCalls calls, Answers answers) { this.calls = calls; this.answers = answers; }
+    QueueCalls(SignedCalls calls, Answers answers) {
+        this.calls = calls;
+        this.answers = answers;
+    }
 
-/** The service, with these calls in the place of its own. */
-ServerServiceDefinition in(ServerServiceDefinition service) {
-RawMethods methods = new RawMethods(service);
-methods.replace(MessageQueueServiceGrpc.getReceiveMethod(), this::receive);
-methods.replace(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), this::list);
-methods.replace(MessageQueueServiceGrpc.getSettleMethod(), answer((session, asked) -> QueueMessages.settle(session, asked.getTopic(), asked.getConsumerGroup(), asked.getSettlementsList())));
-methods.replace(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), answer((session, asked) -> session.queues().alterGroup(asked.getConsumerGroup(), GroupMessages.change(asked.getSettings())).thenApply(GroupMessages::toProto)));
-methods.replace(MessageQueueServiceGrpc.getExplainDeliveryMethod(), answer((session, asked) -> session.queues().explain(asked.getTopic(), asked.getConsumerGroup(), new MessagePlace(asked.getPartition(), asked.getOffset())).thenApply(BacklogMessages::toProto)));
-methods.replace(MessageQueueServiceGrpc.getFreeMessagesMethod(), answer((session, asked) -> session.queues().free(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.places(asked.getMessagesList())).thenApply(BacklogMessages::changed)));
-methods.replace(MessageQueueServiceGrpc.getSkipMessagesMethod(), answer((session, asked) -> session.queues().skip(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.places(asked.getMessagesList())).thenApply(BacklogMessages::changed)));
-methods.replace(MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit));
-methods.replace(MessageQueueServiceGrpc.getRedriveMethod(), answer((session, asked) -> session.queues().redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked)).thenApply(BacklogMessages::toProto)));
-methods.replace(MessageQueueServiceGrpc.getCancelScheduledMethod(), answer((session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId()).thenApply(done -> CancelScheduledResponse.getDefaultInstance())));
-return methods.build();
-}
+    /** The service, with these calls in the place of its own. */
+    ServerServiceDefinition in(ServerServiceDefinition service) {
+        RawMethods methods = new RawMethods(service);
+        methods.replace(MessageQueueServiceGrpc.getReceiveMethod(), this::receive);
+        methods.replace(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), this::list);
+        methods.replace(
+                MessageQueueServiceGrpc.getSettleMethod(),
+                answer((session, asked) -> QueueMessages.settle(
+                        session, asked.getTopic(), asked.getConsumerGroup(), asked.getSettlementsList())));
+        methods.replace(
+                MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
+                answer((session, asked) -> session.queues()
+                        .alterGroup(asked.getConsumerGroup(), GroupMessages.change(asked.getSettings()))
+                        .thenApply(GroupMessages::toProto)));
+        methods.replace(
+                MessageQueueServiceGrpc.getExplainDeliveryMethod(),
+                answer((session, asked) -> session.queues()
+                        .explain(
+                                asked.getTopic(),
+                                asked.getConsumerGroup(),
+                                new MessagePlace(asked.getPartition(), asked.getOffset()))
+                        .thenApply(BacklogMessages::toProto)));
+        methods.replace(
+                MessageQueueServiceGrpc.getFreeMessagesMethod(),
+                answer((session, asked) -> session.queues()
+                        .free(
+                                asked.getTopic(),
+                                asked.getConsumerGroup(),
+                                BacklogMessages.places(asked.getMessagesList()))
+                        .thenApply(BacklogMessages::changed)));
+        methods.replace(
+                MessageQueueServiceGrpc.getSkipMessagesMethod(),
+                answer((session, asked) -> session.queues()
+                        .skip(
+                                asked.getTopic(),
+                                asked.getConsumerGroup(),
+                                BacklogMessages.places(asked.getMessagesList()))
+                        .thenApply(BacklogMessages::changed)));
+        methods.replace(MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit));
+        methods.replace(
+                MessageQueueServiceGrpc.getRedriveMethod(),
+                answer((session, asked) -> session.queues()
+                        .redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked))
+                        .thenApply(BacklogMessages::toProto)));
+        methods.replace(
+                MessageQueueServiceGrpc.getCancelScheduledMethod(),
+                answer((session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId())
+                        .thenApply(done -> CancelScheduledResponse.getDefaultInstance())));
+        return methods.build();
+    }
 
-private <Q, A> ServerCalls.UnaryMethod<Q, A> answer(BiFunction<Session, Q, CompletableFuture<A>> call) {
-return (request, caller) -> answers.send(caller, () -> call.apply(calls.ofCurrentCall(), request));
-}
+    private <Q, A> ServerCalls.UnaryMethod<Q, A> answer(BiFunction<Session, Q, CompletableFuture<A>> call) {
+        return (request, caller) -> answers.send(caller, () -> call.apply(calls.ofCurrentCall(), request));
+    }
 
-private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
-ServerCallStreamObserver<ReceiveResponse> call = (ServerCallStreamObserver<ReceiveResponse>) caller;
-Outlet outlet = Outlets.ofCurrentCall();
-call.setOnCloseHandler(outlet::end);
-answers.send(caller, () -> {
-CompletableFuture<Parcel> leased = calls.ofCurrentCall().queues().receive(QueueMessages.request(request, ClientAddress.ofCurrentCall()), request.getMessagesMax(), Times.duration("wait", request.getWait()));
-CompletableFuture<ReceiveResponse> answer = leased.thenCompose(parcel -> outlet.read(() -> leased, Parcel::bytes)).thenCompose(parcel -> parcel.open().thenApply(messages -> QueueMessages.toProto(messages, parcel.lease())));
-call.setOnCancelHandler(() -> {
-outlet.end();
-// An answer that was made may have arrived.
-if (!answer.isDone() && !leased.cancel(false)) { var unused = leased.thenAccept(Parcel::release); }
-});
-return answer;
-});
-}
+    private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
+        ServerCallStreamObserver<ReceiveResponse> call = (ServerCallStreamObserver<ReceiveResponse>) caller;
+        Outlet outlet = Outlets.ofCurrentCall();
+        call.setOnCloseHandler(outlet::end);
+        answers.send(caller, () -> {
+            CompletableFuture<Parcel> leased = calls.ofCurrentCall()
+                    .queues()
+                    .receive(
+                            QueueMessages.request(request, ClientAddress.ofCurrentCall()),
+                            request.getMessagesMax(),
+                            Times.duration("wait", request.getWait()));
+            CompletableFuture<ReceiveResponse> answer = leased.thenCompose(
+                            parcel -> outlet.read(() -> leased, Parcel::bytes))
+                    .thenCompose(parcel ->
+                            parcel.open().thenApply(messages -> QueueMessages.toProto(messages, parcel.lease())));
+            call.setOnCancelHandler(() -> {
+                outlet.end();
+                // An answer that was made may have arrived.
+                if (!answer.isDone() && !leased.cancel(false)) {
+                    var unused = leased.thenAccept(Parcel::release);
+                }
+            });
+            return answer;
+        });
+    }
 
-private void list(ListQueuedMessagesRequest request, StreamObserver<ListQueuedMessagesResponse> caller) {
-Session session = calls.ofCurrentCall();
-answers.sendLarge(caller, () -> session.queues().list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)).thenApply(BacklogMessages::toProto));
-}
+    private void list(ListQueuedMessagesRequest request, StreamObserver<ListQueuedMessagesResponse> caller) {
+        Session session = calls.ofCurrentCall();
+        answers.sendLarge(
+                caller,
+                () -> session.queues()
+                        .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request))
+                        .thenApply(BacklogMessages::toProto));
+    }
 
-private static CompletableFuture<QueuedMessage> edit(Session session, EditMessageRequest asked) {
-return session.queues().edit(asked.getTopic(), asked.getConsumerGroup(), new MessagePlace(asked.getPartition(), asked.getOffset()),
-asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(), RecordMessages.headers(asked.getHeadersMap())).thenApply(BacklogMessages::toProto);
-}
+    private static CompletableFuture<QueuedMessage> edit(Session session, EditMessageRequest asked) {
+        return session.queues()
+                .edit(
+                        asked.getTopic(),
+                        asked.getConsumerGroup(),
+                        new MessagePlace(asked.getPartition(), asked.getOffset()),
+                        asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
+                        RecordMessages.headers(asked.getHeadersMap()))
+                .thenApply(BacklogMessages::toProto);
+    }
 }

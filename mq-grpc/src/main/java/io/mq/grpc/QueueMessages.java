@@ -1,69 +1,112 @@
 package io.mq.grpc;
 
-import io.mq.proto.ReceiveResponse;
-import java.time.Duration;
-import io.mq.core.session.Session;
-import io.mq.proto.ConsumeInit;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
-import java.util.Arrays;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.Message;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.ReceiveResponse;
+import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
-import java.util.stream.Collectors;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import io.mq.proto.SettleResponse;
-import io.mq.proto.ReceiveRequest;
-import io.mq.core.queue.WorkRequest;
-import io.mq.proto.Message;
-import io.mq.proto.DeliveryState;
-import io.mq.core.queue.Settlement;
+import java.util.stream.Collectors;
 
 /** Translates what consumers of queue groups send and are sent. */
 final class QueueMessages {
-private QueueMessages() {}
+    private QueueMessages() {}
 
-static WorkRequest request(ReceiveRequest request, String client) {
-return new WorkRequest(request.getTopic(), request.getConsumerGroup(), request.getConsumerId(), client, Times.optional("lease", request.hasLease(), request.getLease()));
-}
+    static WorkRequest request(ReceiveRequest request, String client) {
+        return new WorkRequest(
+                request.getTopic(),
+                request.getConsumerGroup(),
+                request.getConsumerId(),
+                client,
+                Times.optional("lease", request.hasLease(), request.getLease()));
+    }
 
-static WorkRequest request(ConsumeInit init, String client) {
-ConsumeMessages.require(init.getTopicsCount() == 1, "topics", "must name one topic in a queue group; open a stream for each");
-ConsumeMessages.require(!init.hasShard(), "shard", "belongs to log groups; leave it unset");
-return new WorkRequest(init.getTopics(0), init.getConsumerGroup(), init.getConsumerId(), client, StartPositions.of("start", init.getStart()), Times.optional("lease", init.hasLease(), init.getLease()), init.getKeyRuns());
-}
+    static WorkRequest request(ConsumeInit init, String client) {
+        ConsumeMessages.require(
+                init.getTopicsCount() == 1, "topics", "must name one topic in a queue group; open a stream for each");
+        ConsumeMessages.require(!init.hasShard(), "shard", "belongs to log groups; leave it unset");
+        return new WorkRequest(
+                init.getTopics(0),
+                init.getConsumerGroup(),
+                init.getConsumerId(),
+                client,
+                StartPositions.of("start", init.getStart()),
+                Times.optional("lease", init.hasLease(), init.getLease()),
+                init.getKeyRuns());
+    }
 
-static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {
-return ReceiveResponse.newBuilder().setLease(Times.toProto(lease)).addAllMessages(messages.stream().map(QueueMessages::toProto).toList()).build();
-}
+    static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {
+        return ReceiveResponse.newBuilder()
+                .setLease(Times.toProto(lease))
+                .addAllMessages(messages.stream().map(QueueMessages::toProto).toList())
+                .build();
+    }
 
-static Message toProto(LeasedMessage leased) { return toProto(leased.message()).setDeliveryAttempt(leased.attempt()).setToken(leased.token()).build(); }
+    static Message toProto(LeasedMessage leased) {
+        return toProto(leased.message())
+                .setDeliveryAttempt(leased.attempt())
+                .setToken(leased.token())
+                .build();
+    }
 
-static Message.Builder toProto(QueuedRecord message) {
-return RecordMessages.content(message.record()).setTopic(message.topic().name()).setPartition(message.partition()).setOffset(message.offset()).setMessageId(message.messageId()).setTimestamp(Times.toProto(message.appendTime()));
-}
+    static Message.Builder toProto(QueuedRecord message) {
+        return RecordMessages.content(message.record())
+                .setTopic(message.topic().name())
+                .setPartition(message.partition())
+                .setOffset(message.offset())
+                .setMessageId(message.messageId())
+                .setTimestamp(Times.toProto(message.appendTime()));
+    }
 
-static CompletableFuture<SettleResponse> settle(Session session, String topic, String group, List<io.mq.proto.Settlement> asked) {
-return session.queues().settle(topic, group, asked.stream().map(QueueMessages::settlement).toList()).thenApply(results -> toProto(asked, results));
-}
+    static CompletableFuture<SettleResponse> settle(
+            Session session, String topic, String group, List<io.mq.proto.Settlement> asked) {
+        return session.queues()
+                .settle(
+                        topic,
+                        group,
+                        asked.stream().map(QueueMessages::settlement).toList())
+                .thenApply(results -> toProto(asked, results));
+    }
 
-private static Settlement settlement(io.mq.proto.Settlement asked) {
-return new Settlement(asked.getToken(), constant("action", asked.getAction(), Settlement.Action.values()), Times.optional("delay", asked.hasDelay(), asked.getDelay()), asked.getReason());
-}
+    private static Settlement settlement(io.mq.proto.Settlement asked) {
+        return new Settlement(
+                asked.getToken(),
+                constant("action", asked.getAction(), Settlement.Action.values()),
+                Times.optional("delay", asked.hasDelay(), asked.getDelay()),
+                asked.getReason());
+    }
 
-private static SettleResponse toProto(List<io.mq.proto.Settlement> asked, List<Settlement.Result> results) {
-SettleResponse.Builder answer = SettleResponse.newBuilder();
-for (int i = 0; i < results.size(); i++) {
-SettleResult.Builder result = SettleResult.newBuilder().setToken(asked.get(i).getToken()).setAction(asked.get(i).getAction());
-results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
-results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
-answer.addResults(result);
-}
-return answer.build();
-}
+    private static SettleResponse toProto(List<io.mq.proto.Settlement> asked, List<Settlement.Result> results) {
+        SettleResponse.Builder answer = SettleResponse.newBuilder();
+        for (int i = 0; i < results.size(); i++) {
+            SettleResult.Builder result = SettleResult.newBuilder()
+                    .setToken(asked.get(i).getToken())
+                    .setAction(asked.get(i).getAction());
+            results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
+            results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
+            answer.addResults(result);
+        }
+        return answer.build();
+    }
 
-/** The broker's constant of the same name. */
-static <E extends Enum<E>> E constant(String field, Enum<?> given, E[] known) {
-for (E constant : known) { if (constant.name().equals(given.name())) { return constant; } }
-throw ConsumeMessages.invalid(field, "must be one of " + Arrays.stream(known).map(Enum::name).collect(Collectors.joining(", ")));
-}
+    /** The broker's constant of the same name. */
+    static <E extends Enum<E>> E constant(String field, Enum<?> given, E[] known) {
+        for (E constant : known) {
+            if (constant.name().equals(given.name())) {
+                return constant;
+            }
+        }
+        throw ConsumeMessages.invalid(
+                field, "must be one of " + Arrays.stream(known).map(Enum::name).collect(Collectors.joining(", ")));
+    }
 }

@@ -1,117 +1,182 @@
 package io.mq.grpc;
 
-import java.util.OptionalInt;
-import java.util.concurrent.Executor;
-import io.mq.core.queue.Parcel;
-import io.mq.proto.ConsumeRequest;
-import io.mq.core.session.Session;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.proto.ConsumeResponse;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership.Parting;
+import io.mq.core.queue.Parcel;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Settlement;
 import java.util.List;
 import java.util.Map;
-import io.mq.proto.ConsumeInit;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import io.mq.core.message.GroupSettings;
-import io.mq.proto.Settlement;
-import io.mq.core.queue.Membership.Parting;
 
 /** An open Consume call in a queue group: sends leased messages, and reads their settlements all the while. */
 final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mode {
-/** Beyond so many settlements without an answer, the worker is read from no further. */
-private static final int UNANSWERED_MAX = 4000;
+    /** Beyond so many settlements without an answer, the worker is read from no further. */
+    private static final int UNANSWERED_MAX = 4000;
 
-private final ConsumeConfig config;
-private final String client;
-private final ConsumerCredit credit = new ConsumerCredit();
+    private final ConsumeConfig config;
+    private final String client;
+    private final ConsumerCredit credit = new ConsumerCredit();
 
-/** Null before the first request. */
-private ConsumeInit init;
+    /** Null before the first request. */
+    private ConsumeInit init;
 
-private Future<?> heartbeats = CompletableFuture.completedFuture(null);
+    private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-/** Settlements that are under way. */
-private int settling;
+    /** Settlements that are under way. */
+    private int settling;
 
-/** Answers that were sent since the socket last took everything. */
-private int unread;
+    /** Answers that were sent since the socket last took everything. */
+    private int unread;
 
-private boolean isReading;
-private boolean isHalfClosed;
+    private boolean isReading;
+    private boolean isHalfClosed;
 
-QueueStream(Session session, ServerCallStreamObserver<RawAnswer> call, Outlet outlet, Executor loop, ConsumeConfig config, String client) {
-super(session, call, outlet, loop, config.scheduler());
-this.config = config; this.client = client;
-}
+    QueueStream(
+            Session session,
+            ServerCallStreamObserver<RawAnswer> call,
+            Outlet outlet,
+            Executor loop,
+            ConsumeConfig config,
+            String client) {
+        super(session, call, outlet, loop, config.scheduler());
+        this.config = config;
+        this.client = client;
+    }
 
-@Override public void onNext(ConsumeRequest request) {
-isReading = false;
-try { if (!hasEnded()) { handle(request); readOn(); } } catch (RuntimeException e) { fail(e); }
-}
+    @Override
+    public void onNext(ConsumeRequest request) {
+        isReading = false;
+        try {
+            if (!hasEnded()) {
+                handle(request);
+                readOn();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
 
-private void handle(ConsumeRequest request) {
-switch (request.getRequestCase()) {
-case INIT -> begin(request.getInit());
-case CREDIT -> { credit.add(request.getCredit()); resume(); }
-case SETTLE -> settle(request.getSettle().getSettlementsList());
-case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET -> throw ConsumeMessages.invalid("request", "must be one of init, credit and settle where ack_mode is QUEUE");
-}
-}
+    private void handle(ConsumeRequest request) {
+        switch (request.getRequestCase()) {
+            case INIT -> begin(request.getInit());
+            case CREDIT -> {
+                credit.add(request.getCredit());
+                resume();
+            }
+            case SETTLE -> settle(request.getSettle().getSettlementsList());
+            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+                throw ConsumeMessages.invalid(
+                        "request", "must be one of init, credit and settle where ack_mode is QUEUE");
+        }
+    }
 
-private void begin(ConsumeInit asked) {
-ConsumeMessages.require(init == null, "init", "came twice; open another stream for another topic");
-init = ConsumeMessages.named(asked, session);
-int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
-join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));
-}
+    private void begin(ConsumeInit asked) {
+        ConsumeMessages.require(init == null, "init", "came twice; open another stream for another topic");
+        init = ConsumeMessages.named(asked, session);
+        int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
+        join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));
+    }
 
-private void readOn() {
-if (!isReading && !hasEnded() && settling + unread < UNANSWERED_MAX) { isReading = true; call.request(1); }
-}
+    private void readOn() {
+        if (!isReading && !hasEnded() && settling + unread < UNANSWERED_MAX) {
+            isReading = true;
+            call.request(1);
+        }
+    }
 
-private void settle(List<Settlement> settlements) {
-int weight = 1 + settlements.size();
-settling += weight;
-var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements).whenCompleteAsync((settled, failure) -> {
-settling -= weight;
-if (failure != null) { fail(failure); } else if (!hasEnded()) {
-say(ConsumeResponse.newBuilder().setSettled(settled));
-unread += call.isReady() ? 0 : weight;
-finishIfAnswered();
-readOn();
-}
-}, loop);
-}
+    private void settle(List<Settlement> settlements) {
+        int weight = 1 + settlements.size();
+        settling += weight;
+        var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements)
+                .whenCompleteAsync(
+                        (settled, failure) -> {
+                            settling -= weight;
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (!hasEnded()) {
+                                say(ConsumeResponse.newBuilder().setSettled(settled));
+                                unread += call.isReady() ? 0 : weight;
+                                finishIfAnswered();
+                                readOn();
+                            }
+                        },
+                        loop);
+    }
 
-private void say(ConsumeResponse.Builder response) { call.onNext(RawAnswer.of(response.build())); }
+    private void say(ConsumeResponse.Builder response) {
+        call.onNext(RawAnswer.of(response.build()));
+    }
 
-@Override void joined() {
-call.onNext(RawAnswer.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
-heartbeats = config.everyHeartbeat(() -> loop.execute(() -> { if (!hasEnded() && call.isReady()) { call.onNext(ConsumeMessages.heartbeat(Map.of())); } }));
-}
+    @Override
+    void joined() {
+        call.onNext(RawAnswer.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
+        heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
+            if (!hasEnded() && call.isReady()) {
+                call.onNext(ConsumeMessages.heartbeat(Map.of()));
+            }
+        }));
+    }
 
-@Override long credit() {
-if (isHalfClosed) { return 0; }
-if (init.getPrefetch() > 0) { return Long.MAX_VALUE; }
-return credit.isLeft() ? credit.messages() : 0;
-}
+    @Override
+    long credit() {
+        if (isHalfClosed) {
+            return 0;
+        }
+        if (init.getPrefetch() > 0) {
+            return Long.MAX_VALUE;
+        }
+        return credit.isLeft() ? credit.messages() : 0;
+    }
 
-@Override void send(List<LeasedMessage> messages, Parcel parcel) {
-if (!messages.isEmpty()) {
-credit.take(messages.size(), messages.stream().mapToLong(leased -> leased.message().record().sizeInBytes()).sum());
-say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, parcel.lease())));
-}
-}
+    @Override
+    void send(List<LeasedMessage> messages, Parcel parcel) {
+        if (!messages.isEmpty()) {
+            credit.take(
+                    messages.size(),
+                    messages.stream()
+                            .mapToLong(leased -> leased.message().record().sizeInBytes())
+                            .sum());
+            say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, parcel.lease())));
+        }
+    }
 
-@Override public void drained() { super.drained(); unread = 0; readOn(); }
+    @Override
+    public void drained() {
+        super.drained();
+        unread = 0;
+        readOn();
+    }
 
-@Override public void onError(Throwable failure) { cancelled(); }
+    @Override
+    public void onError(Throwable failure) {
+        cancelled();
+    }
 
-@Override public void onCompleted() { isHalfClosed = true; resume(); finishIfAnswered(); }
+    @Override
+    public void onCompleted() {
+        isHalfClosed = true;
+        resume();
+        finishIfAnswered();
+    }
 
-private void finishIfAnswered() { if (isHalfClosed && settling == 0 && leave(Parting.FINISHED)) { call.onCompleted(); } }
+    private void finishIfAnswered() {
+        if (isHalfClosed && settling == 0 && leave(Parting.FINISHED)) {
+            call.onCompleted();
+        }
+    }
 
-@Override void ended() { heartbeats.cancel(false); }
+    @Override
+    void ended() {
+        heartbeats.cancel(false);
+    }
 }

@@ -1,33 +1,49 @@
 package io.mq.grpc;
 
-import io.mq.core.queue.Parcel;
-import io.mq.core.session.Session;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Parcel;
+import io.mq.core.session.Session;
+import io.mq.proto.Message;
+import io.mq.proto.SubscribeRequest;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.List;
-import io.mq.proto.SubscribeRequest;
-import io.mq.proto.Message;
 
 /** An open Subscribe call in a queue group. The group says how many unsettled messages it holds. */
 final class QueueSubscriber extends WorkerCall<Message> {
-QueueSubscriber(Session session, ServerCallStreamObserver<Message> call, Outlet outlet, Executor loop, ScheduledExecutorService timer) {
-super(session, call, outlet, loop, timer);
-call.setOnReadyHandler(this::drained);
-call.setOnCancelHandler(this::cancelled);
-call.setOnCloseHandler(outlet::end);
-}
+    QueueSubscriber(
+            Session session,
+            ServerCallStreamObserver<Message> call,
+            Outlet outlet,
+            Executor loop,
+            ScheduledExecutorService timer) {
+        super(session, call, outlet, loop, timer);
+        call.setOnReadyHandler(this::drained);
+        call.setOnCancelHandler(this::cancelled);
+        call.setOnCloseHandler(outlet::end);
+    }
 
-void begin(SubscribeRequest request, String client) {
-try {
-ConsumeMessages.require(!request.hasPartition(), "partition", "cannot be chosen in a consumer group; leave it unset");
-join(QueueMessages.request(ConsumeMessages.named(SubscribeMessages.asInit(request), session), client), OptionalInt.empty());
-} catch (RuntimeException e) { fail(e); }
-}
+    void begin(SubscribeRequest request, String client) {
+        try {
+            ConsumeMessages.require(
+                    !request.hasPartition(), "partition", "cannot be chosen in a consumer group; leave it unset");
+            join(
+                    QueueMessages.request(ConsumeMessages.named(SubscribeMessages.asInit(request), session), client),
+                    OptionalInt.empty());
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
 
-@Override long credit() { return Long.MAX_VALUE; }
+    @Override
+    long credit() {
+        return Long.MAX_VALUE;
+    }
 
-@Override void send(List<LeasedMessage> messages, Parcel parcel) { messages.forEach(message -> call.onNext(QueueMessages.toProto(message))); }
+    @Override
+    void send(List<LeasedMessage> messages, Parcel parcel) {
+        messages.forEach(message -> call.onNext(QueueMessages.toProto(message)));
+    }
 }

@@ -1,12 +1,12 @@
 package io.mq.grpc;
 
-import io.grpc.stub.ServerCalls;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +37,12 @@ final class RawMethods {
     }
 
     /** Has another serve a method that keeps its messages. */
-<Q, A> void replace(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) { replaced.put(method.getFullMethodName(), ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler))); }
+    <Q, A> void replace(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) {
+        replaced.put(
+                method.getFullMethodName(), ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler)));
+    }
 
-ServerServiceDefinition build() {
+    ServerServiceDefinition build() {
         return each(
                 service,
                 method -> replaced.getOrDefault(method.getMethodDescriptor().getFullMethodName(), method));

@@ -1,7 +1,7 @@
 package io.mq.grpc;
 
-import io.mq.core.message.Due;
 import io.mq.batch.RecordBatch;
+import io.mq.core.message.Due;
 import io.mq.proto.Durability;
 import java.util.OptionalInt;
 
@@ -12,4 +12,5 @@ import java.util.OptionalInt;
  * @param frameId 0 in a PublishBatch call
  * @param batch null where the request has none
  */
-record ReceivedFrame(String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability, Due due) {}
+record ReceivedFrame(
+        String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability, Due due) {}

@@ -1,10 +1,8 @@
 package io.mq.grpc;
 
-import com.google.protobuf.Timestamp;
-import io.mq.core.message.Expiry;
-import io.mq.core.message.Due;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Timestamp;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
@@ -16,6 +14,8 @@ import io.mq.core.broker.Published;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Due;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.MessageId;
 import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
@@ -36,20 +36,38 @@ final class RecordMessages {
         return new PublishRequest(
                 request.getTopic(),
                 request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
-                request.hasTtl() ? Expiry.withTtl(record(request), Times.duration("ttl", request.getTtl())) : record(request), request.getDlq(), durability(request.getDurability()),
-switch (request.getDueCase()) { case DELIVER_AT -> due(request.getDeliverAt()); case DELAY -> due(request.getDelay()); case DUE_NOT_SET -> Due.NOW; }); }
+                request.hasTtl()
+                        ? Expiry.withTtl(record(request), Times.duration("ttl", request.getTtl()))
+                        : record(request),
+                request.getDlq(),
+                durability(request.getDurability()),
+                switch (request.getDueCase()) {
+                    case DELIVER_AT -> due(request.getDeliverAt());
+                    case DELAY -> due(request.getDelay());
+                    case DUE_NOT_SET -> Due.NOW;
+                });
+    }
 
-static Due due(Timestamp time) { return new Due.At(Times.instant("deliver_at", time)); }
+    static Due due(Timestamp time) {
+        return new Due.At(Times.instant("deliver_at", time));
+    }
 
-static Due due(com.google.protobuf.Duration delay) { return new Due.After(Times.duration("delay", delay)); }
+    static Due due(com.google.protobuf.Duration delay) {
+        return new Due.After(Times.duration("delay", delay));
+    }
 
-static List<Header> headers(Map<String, String> given) { List<Header> headers = new ArrayList<>(given.size()); given.forEach((name, value) -> headers.add(new Header(name, value))); return headers; }
+    static List<Header> headers(Map<String, String> given) {
+        List<Header> headers = new ArrayList<>(given.size());
+        given.forEach((name, value) -> headers.add(new Header(name, value)));
+        return headers;
+    }
 
     private static Record record(io.mq.proto.PublishRequest request) {
-        
+
         return new Record(
                 request.hasKey() ? Optional.of(request.getKey().asReadOnlyByteBuffer()) : Optional.empty(),
-                request.getPayload().asReadOnlyByteBuffer(), headers(request.getHeadersMap()));
+                request.getPayload().asReadOnlyByteBuffer(),
+                headers(request.getHeadersMap()));
     }
 
     static Optional<Durability> durability(io.mq.proto.Durability durability) {
@@ -68,7 +86,8 @@ static List<Header> headers(Map<String, String> given) { List<Header> headers = 
 
     static PublishResponse toProto(Published published) {
         return PublishResponse.newBuilder()
-                .setMessageId(published.messageId()).setScheduleId(published.scheduleId().orElse(""))
+                .setMessageId(published.messageId())
+                .setScheduleId(published.scheduleId().orElse(""))
                 .setPartition(published.partition().partition())
                 .setOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))
@@ -115,7 +134,8 @@ static List<Header> headers(Map<String, String> given) { List<Header> headers = 
         CodedInputStream in = CodedInputStream.newInstance(record);
         try {
             Message.Builder content = Message.newBuilder().mergeFrom(in);
-            in.checkLastTagWas(0); return content.clearToken();
+            in.checkLastTagWas(0);
+            return content.clearToken();
         } catch (IOException e) {
             // Or the record has fields that are unknown in one, and something else in an answer.
             RecordCodec.requireReadable(record.duplicate());

@@ -1,16 +1,16 @@
 package io.mq.grpc;
 
-import io.mq.proto.AlterConsumerGroupRequest;
-import io.mq.proto.AckMode;
-import io.mq.proto.ExplainDeliveryRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
@@ -55,7 +55,11 @@ record RequestAddress(String home, List<String> topics, boolean wantsMessages, O
             MessageQueueServiceGrpc.getDescribeConsumerGroupMethod().getFullMethodName(),
             bytes -> ofGroup(DescribeConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
             MessageQueueServiceGrpc.getDeleteConsumerGroupMethod().getFullMethodName(),
-            bytes -> ofGroup(DeleteConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()), MessageQueueServiceGrpc.getAlterConsumerGroupMethod().getFullMethodName(), bytes -> ofGroup(AlterConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()), MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(), bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
+            bytes -> ofGroup(DeleteConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getAlterConsumerGroupMethod().getFullMethodName(),
+            bytes -> ofGroup(AlterConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
+            bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
 
     private interface Reading {
         RequestAddress of(byte[] request) throws InvalidProtocolBufferException;
@@ -83,16 +87,21 @@ record RequestAddress(String home, List<String> topics, boolean wantsMessages, O
     }
 
     /** Whether this node knows enough to say who serves the call: a new group may be a queue group, or have a filter. */
-boolean isKnownTo(Broker broker) { return broker.knowsTopics(topics) && (!wantsMessages || shard.isPresent() || topics.contains(home) || broker.knowsGroup(home)); }
+    boolean isKnownTo(Broker broker) {
+        return broker.knowsTopics(topics)
+                && (!wantsMessages || shard.isPresent() || topics.contains(home) || broker.knowsGroup(home));
+    }
 
-/** Whose leader serves the call; {@link Leadership#ALONE} stands for this node. */
+    /** Whose leader serves the call; {@link Leadership#ALONE} stands for this node. */
     Leadership server(Broker broker) {
         if (shard.isPresent()) {
             List<Leadership> shards = broker.leaderships();
             int number = shard.getAsInt();
             return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
         }
-        return wantsMessages && broker.feedsConsumers() && !broker.isQueueGroup(home) ? Leadership.ALONE : broker.home(home);
+        return wantsMessages && broker.feedsConsumers() && !broker.isQueueGroup(home)
+                ? Leadership.ALONE
+                : broker.home(home);
     }
 
     /** Whether the requests of a method say who serves them. */

@@ -23,7 +23,15 @@ final class Routing extends HandlerRegistry {
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(), MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(), MessageQueueServiceGrpc.getSettleMethod().getFullMethodName(), MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getFreeMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getSkipMessagesMethod().getFullMethodName(), MessageQueueServiceGrpc.getEditMessageMethod().getFullMethodName(), MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(), MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
+            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getSettleMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getFreeMessagesMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getSkipMessagesMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getEditMessageMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
     private final Broker broker;
     private final Leadership leadership;

@@ -1,12 +1,12 @@
 package io.mq.grpc;
 
-import java.util.Optional;
 import com.google.protobuf.Timestamp;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Times and time spans as protobuf has them, and back. Source of the bounds: timestamp.proto and duration.proto. */
 final class Times {
@@ -51,9 +51,11 @@ final class Times {
         return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
     }
 
-    static Optional<Duration> optional(String field, boolean isSet, com.google.protobuf.Duration duration) { return isSet ? Optional.of(duration(field, duration)) : Optional.empty(); }
+    static Optional<Duration> optional(String field, boolean isSet, com.google.protobuf.Duration duration) {
+        return isSet ? Optional.of(duration(field, duration)) : Optional.empty();
+    }
 
-private static void requireWithin(String field, long seconds, long min, long max, int nanos) {
+    private static void requireWithin(String field, long seconds, long min, long max, int nanos) {
         if (seconds < min || seconds > max || nanos < 0 || nanos > NANOS_MAX) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,

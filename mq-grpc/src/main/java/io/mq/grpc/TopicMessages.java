@@ -1,9 +1,9 @@
 package io.mq.grpc;
 
-import io.mq.core.message.Lifetime;
 import io.mq.core.broker.Shredded;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicDescription.PartitionDescription;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.proto.RetiredMasterKey;
 import io.mq.proto.ShredTopicResponse;
@@ -19,10 +19,13 @@ final class TopicMessages {
 
     static TopicConfig config(io.mq.proto.TopicConfig config) {
         return TopicConfig.asked(
-                Times.optional("config.retention", config.hasRetention(), config.getRetention()),
-                config.hasRetentionBytes() ? OptionalLong.of(config.getRetentionBytes()) : OptionalLong.empty(),
-                config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),
-                config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty()).withLifetime(new Lifetime(Times.optional("config.ttl", config.hasTtl(), config.getTtl()), config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty()));
+                        Times.optional("config.retention", config.hasRetention(), config.getRetention()),
+                        config.hasRetentionBytes() ? OptionalLong.of(config.getRetentionBytes()) : OptionalLong.empty(),
+                        config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),
+                        config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty())
+                .withLifetime(new Lifetime(
+                        Times.optional("config.ttl", config.hasTtl(), config.getTtl()),
+                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty()));
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -30,7 +33,9 @@ final class TopicMessages {
         config.shownRetention().map(Times::toProto).ifPresent(answer::setRetention);
         config.shownRetentionBytes().ifPresent(answer::setRetentionBytes);
         config.messageBytesMax().ifPresent(answer::setMessageBytesMax);
-        config.validateCompressed().ifPresent(answer::setValidateCompressed);config.lifetime().ttl().map(Times::toProto).ifPresent(answer::setTtl); config.lifetime().keepUnsettled().ifPresent(answer::setKeepUnsettled);
+        config.validateCompressed().ifPresent(answer::setValidateCompressed);
+        config.lifetime().ttl().map(Times::toProto).ifPresent(answer::setTtl);
+        config.lifetime().keepUnsettled().ifPresent(answer::setKeepUnsettled);
         return answer.build();
     }
 
@@ -46,7 +51,8 @@ final class TopicMessages {
     static io.mq.proto.TopicDescription toProto(TopicDescription description) {
         io.mq.proto.TopicDescription.Builder answer = io.mq.proto.TopicDescription.newBuilder()
                 .setName(description.topic().name())
-                .setId(description.topic().id()).setScheduled(description.scheduled())
+                .setId(description.topic().id())
+                .setScheduled(description.scheduled())
                 .setConfig(toProto(description.topic().config()))
                 .setCreatedAt(Times.toProto(description.topic().createdAt()))
                 .setMessages(description.messages())

@@ -1,18 +1,18 @@
 package io.mq.grpc;
 
-import io.mq.core.queue.Parcel;
-import io.mq.core.session.Session;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.error.BrokerException;
 import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership;
+import io.mq.core.queue.Membership.Parting;
+import io.mq.core.queue.Parcel;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.Worker;
+import io.mq.core.session.Session;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.List;
-import io.mq.core.queue.Membership;
-import io.mq.core.error.BrokerException;
-import io.mq.core.queue.WorkRequest;
-import io.mq.core.queue.Worker;
-import io.mq.core.queue.Membership.Parting;
 
 /**
  * An open call on which a worker of a queue group is sent leased messages: one parcel at a time, while its socket takes them.
@@ -20,107 +20,166 @@ import io.mq.core.queue.Membership.Parting;
  * <p>Confined to the thread that serves the call, but for what {@link Worker} declares.
  */
 abstract class WorkerCall<A> implements Worker {
-final Session session;
-final ServerCallStreamObserver<A> call;
-final Executor loop;
-private final Outlet outlet;
-private final ConsumerPace pace;
+    final Session session;
+    final ServerCallStreamObserver<A> call;
+    final Executor loop;
+    private final Outlet outlet;
+    private final ConsumerPace pace;
 
-/** Null until the group has taken the worker. */
-private Membership membership;
+    /** Null until the group has taken the worker. */
+    private Membership membership;
 
-/** Null while the call lasts. */
-private Parting parting;
+    /** Null while the call lasts. */
+    private Parting parting;
 
-/** Waits for memory; null where none does. */
-private Parcel waiting;
+    /** Waits for memory; null where none does. */
+    private Parcel waiting;
 
-/** Whether a parcel is on its way from the dispatcher to the socket. */
-private volatile boolean isSending;
+    /** Whether a parcel is on its way from the dispatcher to the socket. */
+    private volatile boolean isSending;
 
-private volatile int room;
+    private volatile int room;
 
-WorkerCall(Session signedIn, ServerCallStreamObserver<A> call, Outlet outlet, Executor loop, ScheduledExecutorService timer) {
-this.call = call; this.outlet = outlet; this.loop = loop;
-this.session = signedIn.lasting(this::end);
-this.pace = new ConsumerPace(session, timer, () -> loop.execute(this::resume));
-outlet.onAdmitted(() -> loop.execute(this::open));
-}
+    WorkerCall(
+            Session signedIn,
+            ServerCallStreamObserver<A> call,
+            Outlet outlet,
+            Executor loop,
+            ScheduledExecutorService timer) {
+        this.call = call;
+        this.outlet = outlet;
+        this.loop = loop;
+        this.session = signedIn.lasting(this::end);
+        this.pace = new ConsumerPace(session, timer, () -> loop.execute(this::resume));
+        outlet.onAdmitted(() -> loop.execute(this::open));
+    }
 
-/** How many messages the worker has asked for. */
-abstract long credit();
+    /** How many messages the worker has asked for. */
+    abstract long credit();
 
-abstract void send(List<LeasedMessage> messages, Parcel parcel);
+    abstract void send(List<LeasedMessage> messages, Parcel parcel);
 
-/** The group has taken the worker; messages follow. */
-void joined() {}
+    /** The group has taken the worker; messages follow. */
+    void joined() {}
 
-void ended() {}
+    void ended() {}
 
-final void join(WorkRequest request, OptionalInt prefetch) {
-var unused = session.queues().join(request, prefetch, this).whenCompleteAsync((taken, failure) -> {
-if (failure != null) { fail(failure); } else if (hasEnded()) { taken.leave(parting); } else { membership = taken; joined(); resume(); }
-}, loop);
-}
+    final void join(WorkRequest request, OptionalInt prefetch) {
+        var unused = session.queues()
+                .join(request, prefetch, this)
+                .whenCompleteAsync(
+                        (taken, failure) -> {
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (hasEnded()) {
+                                taken.leave(parting);
+                            } else {
+                                membership = taken;
+                                joined();
+                                resume();
+                            }
+                        },
+                        loop);
+    }
 
-final boolean hasEnded() { return parting != null; }
+    final boolean hasEnded() {
+        return parting != null;
+    }
 
-/** To be called when the worker may have more room. */
-final void resume() {
-measureRoom();
-if (room > 0) { membership.resume(); }
-}
+    /** To be called when the worker may have more room. */
+    final void resume() {
+        measureRoom();
+        if (room > 0) {
+            membership.resume();
+        }
+    }
 
-private void measureRoom() {
-boolean isOpen = membership != null && !hasEnded() && outlet.isFree() && !pace.isPausing() && call.isReady();
-room = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
-}
+    private void measureRoom() {
+        boolean isOpen = membership != null && !hasEnded() && outlet.isFree() && !pace.isPausing() && call.isReady();
+        room = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
+    }
 
-void drained() { outlet.ready(); resume(); }
+    void drained() {
+        outlet.ready();
+        resume();
+    }
 
-@Override public final int room() { return isSending ? 0 : room; }
+    @Override
+    public final int room() {
+        return isSending ? 0 : room;
+    }
 
-@Override public final void take(Parcel parcel) {
-isSending = true;
-loop.execute(() -> { waiting = parcel; open(); });
-}
+    @Override
+    public final void take(Parcel parcel) {
+        isSending = true;
+        loop.execute(() -> {
+            waiting = parcel;
+            open();
+        });
+    }
 
-private void open() {
-Parcel parcel = waiting;
-if (parcel == null || !(hasEnded() || outlet.hasRoom(parcel.bytes()))) { return; }
-waiting = null;
-if (hasEnded()) { parcel.release(); return; }
-var unused = parcel.open().whenCompleteAsync((messages, failure) -> {
-if (failure != null) { fail(failure); } else if (hasEnded()) { parcel.release(); } else { hand(messages, parcel); }
-}, loop);
-}
+    private void open() {
+        Parcel parcel = waiting;
+        if (parcel == null || !(hasEnded() || outlet.hasRoom(parcel.bytes()))) {
+            return;
+        }
+        waiting = null;
+        if (hasEnded()) {
+            parcel.release();
+            return;
+        }
+        var unused = parcel.open()
+                .whenCompleteAsync(
+                        (messages, failure) -> {
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (hasEnded()) {
+                                parcel.release();
+                            } else {
+                                hand(messages, parcel);
+                            }
+                        },
+                        loop);
+    }
 
-private void hand(List<LeasedMessage> messages, Parcel parcel) {
-outlet.send(parcel.bytes(), () -> send(messages, parcel));
-pace.sent(messages.size(), parcel.bytes());
-// The dispatcher must not see the room of before this parcel.
-measureRoom();
-isSending = false;
-resume();
-}
+    private void hand(List<LeasedMessage> messages, Parcel parcel) {
+        outlet.send(parcel.bytes(), () -> send(messages, parcel));
+        pace.sent(messages.size(), parcel.bytes());
+        // The dispatcher must not see the room of before this parcel.
+        measureRoom();
+        isSending = false;
+        resume();
+    }
 
-@Override public final void end(BrokerException reason) { loop.execute(() -> fail(reason)); }
+    @Override
+    public final void end(BrokerException reason) {
+        loop.execute(() -> fail(reason));
+    }
 
-final void fail(Throwable reason) {
-if (leave(Parting.SENT_AWAY) && !call.isCancelled()) { call.onError(StatusMapping.toException(reason)); }
-}
+    final void fail(Throwable reason) {
+        if (leave(Parting.SENT_AWAY) && !call.isCancelled()) {
+            call.onError(StatusMapping.toException(reason));
+        }
+    }
 
-public final void cancelled() { outlet.end(); leave(Parting.GONE); }
+    public final void cancelled() {
+        outlet.end();
+        leave(Parting.GONE);
+    }
 
-/** Answers false where it has left before. */
-final boolean leave(Parting how) {
-if (hasEnded()) { return false; }
-parting = how;
-room = 0;
-open();
-if (membership != null) { membership.leave(how); }
-session.close();
-ended();
-return true;
-}
+    /** Answers false where it has left before. */
+    final boolean leave(Parting how) {
+        if (hasEnded()) {
+            return false;
+        }
+        parting = how;
+        room = 0;
+        open();
+        if (membership != null) {
+            membership.leave(how);
+        }
+        session.close();
+        ended();
+        return true;
+    }
 }

@@ -62,7 +62,8 @@ class ArchitectureTest {
                                             "batchPublisher",
                                             "reader",
                                             "groups",
-                                            "consumers", "queues",
+                                            "consumers",
+                                            "queues",
                                             "cluster",
                                             "accessEntries")
                                     .contains(call.getName())));

@@ -91,7 +91,7 @@ class OpenApiIT {
     }
 
     /** Sends a request that the document allows, and expects an answer that it describes. */
-    private void call(int status, String method, String target, String contentType, String body)
+    private String call(int status, String method, String target, String contentType, String body)
             throws IOException, InterruptedException {
         URI uri = URI.create(server.httpUrl() + target);
         SimpleRequest.Builder described = new SimpleRequest.Builder(method, uri.getPath());
@@ -116,6 +116,37 @@ class OpenApiIT {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         assertNoErrors(target, validator.validate(described.build(), answered.build()));
         called.add(operation(method, uri.getPath()));
+        return response.body();
+    }
+
+    private static String member(String name, String json) {
+        return json.replaceFirst(".*?\"" + name + "\":\"([^\"]*)\".*", "$1");
+    }
+
+    private void callQueues(String topic) throws IOException, InterruptedException {
+        String group = "/api/v1/groups/q";
+        String q = topic + "/groups/q";
+        call(200, "PUT", group, JSON, "{\"ackMode\":\"QUEUE\"}");
+        call(200, "PATCH", group, JSON, "{\"maxAttempts\":2,\"filter\":\"attempt < 9\"}");
+        String token = member("token", call(200, "POST", q + "/receive", JSON, "{\"max\":1,\"wait\":\"10s\"}"));
+        call(
+                200,
+                "POST",
+                q + "/settle",
+                JSON,
+                "{\"results\":[{\"token\":\"%s\",\"action\":\"reject\"},{\"token\":\"x\",\"action\":\"ack\"}]}"
+                        .formatted(token));
+        call(200, "GET", q + "/explain?partition=0&offset=0");
+        call(200, "GET", q + "/messages?state=dead&search=Hi&pageSize=5");
+        call(200, "GET", q + "/export?encoding=utf8");
+        call(200, "PATCH", q + "/messages/0/0", JSON, "{\"payload\":\"SG8=\"}");
+        call(200, "POST", q + "/free", JSON, "{\"messages\":[{\"offset\":1}]}");
+        call(200, "POST", q + "/skip", JSON, "{\"messages\":[{\"offset\":1}]}");
+        call(200, "POST", q + "/redrive", JSON, "{\"perSecond\":10}");
+        call(200, "GET", q + "/redrive");
+        call(200, "GET", group);
+        String scheduled = call(201, "POST", topic + "/messages?delay=1h&ttl=1h", TEXT, "Hi");
+        call(204, "DELETE", topic + "/scheduled/" + member("scheduleId", scheduled));
     }
 
     private static void assertNoErrors(String target, ValidationReport report) {
@@ -177,6 +208,7 @@ class OpenApiIT {
         call(200, "GET", "/api/v1/groups");
         call(200, "GET", g);
         call(204, "DELETE", g);
+        callQueues(t);
         call(200, "GET", "/api/v1/node");
         call(200, "GET", "/api/v1/health");
         call(200, "GET", "/api/v1/cluster");
@@ -234,6 +266,9 @@ class OpenApiIT {
                         .key("schlüssel")
                         .payload("grüße")
                         .putHeadersItem("a", "b"),
+                null,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -23,6 +23,7 @@ public class ApiApplication extends Application {
                 PublishResource.class,
                 FetchResource.class,
                 GroupsResource.class,
+                QueueResource.class,
                 NodeResource.class,
                 ClusterResource.class,
                 ClusterTable.class,

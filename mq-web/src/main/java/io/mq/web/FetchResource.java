@@ -61,10 +61,20 @@ public class FetchResource {
             @PathParam("topic") String topic,
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
-        return session.fetch(topic, partition, offset, 1, 1, Duration.ZERO).thenApply(FetchResource::raw);
+        return session.fetch(topic, partition, offset, 1, 1, Duration.ZERO).thenApply(fetched -> raw(fetched, offset));
     }
 
-    private static Response raw(Fetched fetched) {
+    private static Response raw(Fetched fetched, long offset) {
+        long found = fetched.messages().isEmpty()
+                ? fetched.end()
+                : fetched.messages().get(0).offset();
+        if (found != offset) {
+            throw BrokerException.of(
+                    Reason.MESSAGE_NOT_FOUND,
+                    "the message of offset %d has expired or cannot be read; go on at offset %d"
+                            .formatted(offset, found),
+                    Map.of("next", Long.toString(found)));
+        }
         if (fetched.messages().isEmpty()) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,

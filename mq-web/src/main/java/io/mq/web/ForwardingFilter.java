@@ -32,8 +32,8 @@ public class ForwardingFilter implements ContainerRequestFilter {
     /** Below it, the next part of the path is the name of a group. */
     private static final String GROUPS = "groups";
 
-    /** Below a topic: {@link PublishResource} and {@link FetchResource}. */
-    private static final Set<String> MESSAGES = Set.of("messages", "partitions");
+    /** Below a topic: {@link PublishResource}, {@link FetchResource}, {@link QueueResource} and what is scheduled. */
+    private static final Set<String> MESSAGES = Set.of("messages", "partitions", GROUPS, "scheduled");
 
     /** What each node answers by itself: {@link NodeResource}, {@link ClusterResource}, {@link AccessResource}. */
     private static final Set<String> OWN_PATHS = Set.of("node", "health", ClusterResource.PATH, AccessResource.PATH);
@@ -61,6 +61,10 @@ public class ForwardingFilter implements ContainerRequestFilter {
         boolean isOfMessages = path.size() > 2
                 && path.get(0).getPath().equals("topics")
                 && MESSAGES.contains(path.get(2).getPath());
+        // Only its home knows a group's members, of which an explanation tells.
+        if (isOfMessages && path.size() > 4 && path.get(4).getPath().equals(QueueResource.EXPLAIN)) {
+            return broker.home(path.get(3).getPath());
+        }
         if (isOfMessages && broker.takesMessagesAnywhere()) {
             return Leadership.ALONE;
         }

@@ -4,14 +4,22 @@ import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.broker.SeekRequest;
 import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.config.DurationText;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.RetryPolicy;
+import io.mq.web.QueueJson.QueueTopic;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -21,7 +29,7 @@ final class GroupJson {
 
     private GroupJson() {}
 
-    private static Long orNull(OptionalLong value) {
+    static Long orNull(OptionalLong value) {
         return value.isPresent() ? value.getAsLong() : null;
     }
 
@@ -86,7 +94,9 @@ final class GroupJson {
             long lag,
             List<String> problems,
             String ackMode,
-            String createdAt) {
+            String createdAt,
+            GroupConfig settings,
+            List<QueueTopic> topics) {
 
         static GroupDetails of(GroupDescription group) {
             return new GroupDetails(
@@ -96,7 +106,61 @@ final class GroupJson {
                     group.lag(),
                     group.problems(),
                     group.kind().name(),
-                    group.createdAt().map(Instant::toString).orElse(null));
+                    group.createdAt().map(Instant::toString).orElse(null),
+                    GroupConfig.of(group.settings()),
+                    group.queues().stream().map(QueueTopic::of).toList());
+        }
+    }
+
+    /** A group's settings, or a change of them in which what is missing stays. A log group has only the first two. */
+    public record GroupConfig(
+            String ackMode,
+            String filter,
+            String lease,
+
+            @Within(min = 1, max = GroupSettings.PREFETCH_MAX)
+            Integer prefetch,
+
+            @Within(min = 1, max = 10_000) Integer maxAttempts,
+            String backoff,
+            String backoffMax,
+            String afterLastAttempt,
+            @Within(min = 1, max = 100) Integer brakePercent) {
+
+        static GroupConfig of(GroupSettings settings) {
+            if (!settings.isQueue()) {
+                return new GroupConfig(
+                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null);
+            }
+            RetryPolicy retries = settings.retries();
+            return new GroupConfig(
+                    settings.kind().name(),
+                    settings.filter(),
+                    DurationText.format(settings.lease()),
+                    settings.prefetch(),
+                    retries.maxAttempts(),
+                    DurationText.format(retries.backoff()),
+                    DurationText.format(retries.backoffMax()),
+                    Words.of(retries.afterLastAttempt()),
+                    retries.brakePercent());
+        }
+
+        GroupSettings.Change toChange() {
+            return new GroupSettings.Change(
+                    Optional.ofNullable(ackMode).map(text -> Words.read("ackMode", text, GroupRecord.Kind.values())),
+                    Optional.ofNullable(filter),
+                    span("lease", lease),
+                    Optional.ofNullable(prefetch),
+                    Optional.ofNullable(maxAttempts),
+                    span("backoff", backoff),
+                    span("backoffMax", backoffMax),
+                    Optional.ofNullable(afterLastAttempt)
+                            .map(text -> Words.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
+                    Optional.ofNullable(brakePercent));
+        }
+
+        private static Optional<Duration> span(String name, String text) {
+            return Optional.ofNullable(text).map(given -> Field.duration(name, given));
         }
     }
 

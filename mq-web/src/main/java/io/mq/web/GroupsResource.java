@@ -4,6 +4,7 @@ import io.mq.core.broker.Page;
 import io.mq.core.session.Session;
 import io.mq.web.GroupJson.CommitOffset;
 import io.mq.web.GroupJson.CommittedOffset;
+import io.mq.web.GroupJson.GroupConfig;
 import io.mq.web.GroupJson.GroupDetails;
 import io.mq.web.GroupJson.GroupList;
 import io.mq.web.GroupJson.GroupOffsets;
@@ -16,6 +17,7 @@ import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
@@ -52,6 +54,20 @@ public class GroupsResource {
     @Path("{group}")
     public GroupDetails describe(@PathParam("group") String group) {
         return GroupDetails.of(session.describeGroup(group));
+    }
+
+    @PATCH
+    @Path("{group}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
+        return session.queues().alterGroup(group, change.toChange()).thenApply(GroupConfig::of);
+    }
+
+    @PUT
+    @Path("{group}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
+        return alter(group, change);
     }
 
     @DELETE

@@ -6,7 +6,11 @@ import io.mq.core.broker.Durability;
 import io.mq.core.broker.Fetched;
 import io.mq.core.broker.PublishRequest;
 import io.mq.core.broker.Published;
+import io.mq.core.message.Due;
+import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,8 @@ final class MessageJson {
      * @param partition where it is missing, the key decides, or each partition takes its turn
      * @param durability the least that the answer may promise
      * @param deadLetter publish to the topic's dead letters instead
+     * @param delay after which it joins the topic; or else {@code deliverAt}
+     * @param ttl for how long it is delivered from then on
      */
     public record PublishMessage(
             Encoding encoding,
@@ -35,7 +41,10 @@ final class MessageJson {
             Map<String, String> headers,
             Integer partition,
             Durability durability,
-            Boolean deadLetter) {
+            Boolean deadLetter,
+            Duration delay,
+            Instant deliverAt,
+            Duration ttl) {
 
         PublishRequest toRequest(String topic) {
             if (payload == null && key == null && (headers == null || headers.isEmpty())) {
@@ -46,7 +55,7 @@ final class MessageJson {
                     Optional.ofNullable(key).map(text -> as.decode("key", text)),
                     as.decode("payload", payload == null ? "" : payload),
                     headers == null ? List.of() : headersOf(headers));
-            return request(topic, message, partition, durability, deadLetter);
+            return request(topic, message, partition, durability, deadLetter, due(delay, deliverAt), ttl);
         }
     }
 
@@ -56,28 +65,55 @@ final class MessageJson {
                 .toList();
     }
 
-    /** @param partition null, like those after it, where the client has not said it */
+    /** Either may be null. */
+    static Due due(Duration delay, Instant deliverAt) {
+        if (delay != null && deliverAt != null) {
+            throw Field.invalid("delay", "and deliverAt are both there; give one of them");
+        }
+        if (deliverAt != null) {
+            return new Due.At(deliverAt);
+        }
+        return delay == null ? Due.NOW : new Due.After(delay);
+    }
+
+    /** @param partition null, like durability, deadLetter and ttl, where the client has not said it */
     static PublishRequest request(
-            String topic, Record message, Integer partition, Durability durability, Boolean deadLetter) {
+            String topic,
+            Record message,
+            Integer partition,
+            Durability durability,
+            Boolean deadLetter,
+            Due due,
+            Duration ttl) {
         return new PublishRequest(
                 topic,
                 partition == null ? OptionalInt.empty() : OptionalInt.of(partition),
-                message,
+                ttl == null ? message : Expiry.withTtl(message, ttl),
                 Boolean.TRUE.equals(deadLetter),
-                Optional.ofNullable(durability));
+                Optional.ofNullable(durability),
+                due);
     }
 
+    /** @param scheduleId of a message that is not due yet, in the place of its id and offset */
     public record Acknowledged(
-            String messageId, String topic, int partition, long offset, String timestamp, String durability) {
+            String messageId,
+            String topic,
+            int partition,
+            Long offset,
+            String timestamp,
+            String durability,
+            String scheduleId) {
 
         static Acknowledged of(Published published) {
+            boolean hasJoined = published.scheduleId().isEmpty();
             return new Acknowledged(
-                    published.messageId(),
+                    hasJoined ? published.messageId() : null,
                     published.topic(),
                     published.partition().partition(),
-                    published.offset(),
+                    hasJoined ? published.offset() : null,
                     published.appendTime().toString(),
-                    published.durability().name());
+                    published.durability().name(),
+                    published.scheduleId().orElse(null));
         }
     }
 
@@ -106,15 +142,25 @@ final class MessageJson {
             long offset, String messageId, String timestamp, String key, String payload, Map<String, String> headers) {
 
         static FetchedMessage of(Fetched fetched, Fetched.Message message, Encoding encoding) {
-            Map<String, String> headers = new LinkedHashMap<>();
-            message.record().headers().forEach(header -> headers.put(header.name(), header.value()));
+            Content content = Content.of(message.record(), encoding);
             return new FetchedMessage(
                     message.offset(),
                     fetched.messageId(message),
                     message.appendTime().toString(),
-                    message.record().key().map(encoding::encode).orElse(null),
-                    encoding.encode(message.record().payload()),
-                    headers);
+                    content.key(),
+                    content.payload(),
+                    content.headers());
+        }
+    }
+
+    /** What a producer has put into a message. */
+    public record Content(String key, String payload, Map<String, String> headers) {
+
+        static Content of(Record record, Encoding encoding) {
+            Map<String, String> headers = new LinkedHashMap<>();
+            record.headers().forEach(header -> headers.put(header.name(), header.value()));
+            return new Content(
+                    record.key().map(encoding::encode).orElse(null), encoding.encode(record.payload()), headers);
         }
     }
 }

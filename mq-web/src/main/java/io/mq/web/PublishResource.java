@@ -21,6 +21,8 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -53,13 +55,17 @@ public class PublishResource {
             @QueryParam("partition") Integer partition,
             @QueryParam("durability") Durability durability,
             @QueryParam("deadLetter") Boolean deadLetter,
+            @QueryParam("delay") Duration delay,
+            @QueryParam("deliverAt") Instant deliverAt,
+            @QueryParam("ttl") Duration ttl,
             @Context UriInfo uri,
             byte[] payload) {
         Record message = new Record(
                 Optional.ofNullable(key).map(StandardCharsets.UTF_8::encode),
                 ByteBuffer.wrap(payload),
                 MessageJson.headersOf(headerParameters(uri)));
-        return publish(MessageJson.request(topic, message, partition, durability, deadLetter));
+        return publish(MessageJson.request(
+                topic, message, partition, durability, deadLetter, MessageJson.due(delay, deliverAt), ttl));
     }
 
     private static Map<String, String> headerParameters(UriInfo uri) {

@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.config.DurationText;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
@@ -26,40 +27,56 @@ final class TopicJson {
      * @param retentionBytes per partition; 0 for no limit
      * @param messageBytesMax key, payload and headers together
      * @param validateCompressed whether a compressed batch is restored and looked into before it is stored
+     * @param ttl for how long a message is delivered, written like {@code retention}
+     * @param keepUnsettled whether retention waits for what a queue group has not settled
      */
     public record TopicSettings(
             String retention,
             @Within(min = 0) Long retentionBytes,
             @Within(min = 1) Integer messageBytesMax,
-            Boolean validateCompressed) {
+            Boolean validateCompressed,
+            String ttl,
+            Boolean keepUnsettled) {
 
         static TopicConfig read(TopicSettings config) {
             if (config == null) {
                 return TopicConfig.DEFAULTS;
             }
             return TopicConfig.asked(
-                    Optional.ofNullable(config.retention).map(TopicSettings::retention),
-                    config.retentionBytes == null ? OptionalLong.empty() : OptionalLong.of(config.retentionBytes),
-                    config.messageBytesMax == null ? OptionalInt.empty() : OptionalInt.of(config.messageBytesMax),
-                    Optional.ofNullable(config.validateCompressed));
+                            span("config.retention", config.retention),
+                            config.retentionBytes == null
+                                    ? OptionalLong.empty()
+                                    : OptionalLong.of(config.retentionBytes),
+                            config.messageBytesMax == null
+                                    ? OptionalInt.empty()
+                                    : OptionalInt.of(config.messageBytesMax),
+                            Optional.ofNullable(config.validateCompressed))
+                    .withLifetime(
+                            new Lifetime(span("config.ttl", config.ttl), Optional.ofNullable(config.keepUnsettled)));
         }
 
-        private static Duration retention(String text) {
-            return text.equals(FOREVER) ? Duration.ZERO : Field.duration("config.retention", text);
+        private static Optional<Duration> span(String name, String given) {
+            return Optional.ofNullable(given)
+                    .map(text -> text.equals(FOREVER) ? Duration.ZERO : Field.duration(name, text));
+        }
+
+        private static String shown(Optional<Duration> span) {
+            return span.map(age -> age.isZero() ? FOREVER : DurationText.format(age))
+                    .orElse(null);
         }
 
         static TopicSettings of(TopicConfig config) {
             return new TopicSettings(
-                    config.shownRetention()
-                            .map(age -> age.isZero() ? FOREVER : DurationText.format(age))
-                            .orElse(null),
+                    shown(config.shownRetention()),
                     config.shownRetentionBytes().isPresent()
                             ? (Long) config.shownRetentionBytes().getAsLong()
                             : null,
                     config.messageBytesMax().isPresent()
                             ? (Integer) config.messageBytesMax().getAsInt()
                             : null,
-                    config.validateCompressed().orElse(null));
+                    config.validateCompressed().orElse(null),
+                    shown(config.lifetime().ttl()),
+                    config.lifetime().keepUnsettled().orElse(null));
         }
     }
 
@@ -99,7 +116,8 @@ final class TopicJson {
             String createdAt,
             List<TopicPartition> partitions,
             long messages,
-            long bytes) {
+            long bytes,
+            long scheduled) {
 
         static TopicDetails of(TopicDescription description) {
             return new TopicDetails(
@@ -111,7 +129,8 @@ final class TopicJson {
                             .map(p -> new TopicPartition(p.partition(), p.start(), p.end(), p.bytes()))
                             .toList(),
                     description.messages(),
-                    description.bytes());
+                    description.bytes(),
+                    description.scheduled());
         }
     }
 }

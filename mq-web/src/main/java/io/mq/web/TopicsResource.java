@@ -90,6 +90,14 @@ public class TopicsResource {
                 .thenApply(deleted -> Response.noContent().build());
     }
 
+    @DELETE
+    @Path("{topic}/scheduled/{scheduleId}")
+    public CompletionStage<Response> cancelScheduled(
+            @PathParam("topic") String topic, @PathParam("scheduleId") String scheduleId) {
+        return session.cancelScheduled(topic, scheduleId)
+                .thenApply(cancelled -> Response.noContent().build());
+    }
+
     @POST
     @Path("{topic}/shred")
     @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})

@@ -18,6 +18,7 @@ tags:
   - name: topics
   - name: messages
   - name: groups
+  - name: queues
   - name: node
   - name: cluster
   - name: access
@@ -171,6 +172,18 @@ paths:
           in: query
           description: "Of a body that is not JSON; publish to the topic's dead letters instead"
           schema: { type: boolean }
+        - name: delay
+          in: query
+          description: "Of a body that is not JSON; it joins the topic after this time span"
+          schema: { type: string }
+        - name: deliverAt
+          in: query
+          description: "Of a body that is not JSON; it joins the topic then"
+          schema: { type: string, format: date-time }
+        - name: ttl
+          in: query
+          description: "Of a body that is not JSON; for how long it is delivered"
+          schema: { type: string }
       requestBody:
         required: true
         content:
@@ -217,10 +230,7 @@ paths:
           in: query
           description: "How long to wait for the first message, up to 30s"
           schema: { type: string, default: 0s, example: 10s }
-        - name: encoding
-          in: query
-          description: Of keys and payloads in the answer
-          schema: { $ref: '#/components/schemas/Encoding' }
+        - $ref: '#/components/parameters/encoding'
       responses:
         '200':
           description: What there is
@@ -258,6 +268,285 @@ paths:
         '416': { $ref: '#/components/responses/OutOfRange' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/scheduled/{scheduleId}:
+    delete:
+      operationId: cancelScheduled
+      tags: [messages]
+      summary: "Take back a message that is not due yet"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - name: scheduleId
+          in: path
+          required: true
+          description: "As publishing has answered it"
+          schema: { type: string }
+      responses:
+        '204':
+          description: "It will not join the topic"
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/receive:
+    post:
+      operationId: receive
+      tags: [queues]
+      summary: "Lease messages; an unknown group becomes a queue group that begins at the oldest"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Receive' }
+      responses:
+        '200':
+          description: "What was ready, perhaps nothing"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Received' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/settle:
+    post:
+      operationId: settle
+      tags: [queues]
+      summary: "Say what has become of leased messages"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Settle' }
+      responses:
+        '200':
+          description: "One result for each, in order; some may have failed"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Settled' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/explain:
+    get:
+      operationId: explain
+      tags: [queues]
+      summary: "Why a message was or was not delivered to a group of either kind"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - name: partition
+          in: query
+          description: "That of the message"
+          schema: { type: integer, format: int32, default: 0 }
+        - name: offset
+          in: query
+          required: true
+          description: "That of the message"
+          schema: { type: integer, format: int64 }
+      responses:
+        '200':
+          description: "In words and in fields"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Explained' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/messages:
+    get:
+      operationId: listQueuedMessages
+      tags: [queues]
+      summary: "List and search the messages in one state"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/state'
+        - $ref: '#/components/parameters/search'
+        - $ref: '#/components/parameters/encoding'
+        - $ref: '#/components/parameters/pageToken'
+        - name: pageSize
+          in: query
+          description: "Messages at the most; 0 means 100"
+          schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 100 }
+      responses:
+        '200':
+          description: "One page, by partition and offset"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/QueuedMessageList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/export:
+    get:
+      operationId: exportQueuedMessages
+      tags: [queues]
+      summary: "Download all messages in one state"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/state'
+        - $ref: '#/components/parameters/search'
+        - $ref: '#/components/parameters/encoding'
+      responses:
+        '200':
+          description: "A QueuedMessage in each line; where it breaks off, the last line has a Problem under error"
+          content:
+            application/x-ndjson:
+              schema: { type: string, format: binary }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/messages/{partition}/{offset}:
+    patch:
+      operationId: editMessage
+      tags: [queues]
+      summary: "Give a dead or parked message another content, for this group alone"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/partition'
+        - $ref: '#/components/parameters/offset'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/EditMessage' }
+      responses:
+        '200':
+          description: "The message, with its original"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/QueuedMessage' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/free:
+    post:
+      operationId: freeMessages
+      tags: [queues]
+      summary: "Make parked and delayed messages ready"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Selection' }
+      responses:
+        '200':
+          description: "How many were"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Changed' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/skip:
+    post:
+      operationId: skipMessages
+      tags: [queues]
+      summary: "Give up parked, delayed, blocked and dead messages"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Selection' }
+      responses:
+        '200':
+          description: "How many were"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Changed' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/redrive:
+    get:
+      operationId: showRedrive
+      tags: [queues]
+      summary: "How far the last redrive has come"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      responses:
+        '200':
+          description: "The job"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/RedriveJob' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    post:
+      operationId: redrive
+      tags: [queues]
+      summary: "Start, stop, resume or cancel the job that hands a group its dead and parked messages again"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Redrive' }
+      responses:
+        '200':
+          description: "The job"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/RedriveJob' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/groups:
     get:
       operationId: listGroups
@@ -292,6 +581,54 @@ paths:
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    patch:
+      operationId: alterGroup
+      tags: [groups]
+      summary: "Change a group's settings, or create it; what is left out stays"
+      parameters:
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/GroupConfig' }
+      responses:
+        '200':
+          description: "Its settings now"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/GroupConfig' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+    put:
+      operationId: putGroup
+      tags: [groups]
+      summary: "The same as PATCH"
+      parameters:
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/GroupConfig' }
+      responses:
+        '200':
+          description: "Its settings now"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/GroupConfig' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
     delete:
       operationId: deleteGroup
@@ -904,6 +1241,21 @@ components:
       in: query
       description: The nextPageToken of the page before
       schema: { type: string }
+    state:
+      name: state
+      in: query
+      description: Of the messages
+      schema: { type: string, enum: [leased, delayed, blocked, parked, dead], default: dead }
+    search:
+      name: search
+      in: query
+      description: "Only those with this text in payload, key, a header or the reason"
+      schema: { type: string }
+    encoding:
+      name: encoding
+      in: query
+      description: Of keys and payloads in the answer
+      schema: { $ref: '#/components/schemas/Encoding' }
   responses:
     Problem:
       description: Any other error
@@ -993,6 +1345,8 @@ components:
         retentionBytes: { type: integer, format: int64, minimum: 0, description: For each partition; 0 for no limit }
         messageBytesMax: { type: integer, format: int32, minimum: 1, description: "Key, payload and headers together" }
         validateCompressed: { type: boolean, description: Whether a compressed batch is restored and looked into before it is stored }
+        ttl: { type: string, description: "For how long a message is delivered: a time span, or forever" }
+        keepUnsettled: { type: boolean, description: "Whether retention waits for what a queue group has not settled" }
     CreateTopic:
       type: object
       required: [name]
@@ -1040,6 +1394,7 @@ components:
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
         messages: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
+        scheduled: { type: integer, format: int64, description: "Messages that are not due yet" }
     RetiredKey:
       type: object
       required: [name, line]
@@ -1065,9 +1420,12 @@ components:
         partition: { type: integer, format: int32, description: "Where it is missing, the key decides, or each partition takes its turn" }
         durability: { $ref: '#/components/schemas/Durability' }
         deadLetter: { type: boolean, description: "Publish to the topic's dead letters instead" }
+        delay: { type: string, description: "It joins the topic after this time span, up to 366d" }
+        deliverAt: { type: string, format: date-time, description: "In the place of delay; a time that has passed means at once" }
+        ttl: { type: string, description: "For how long it is delivered once it has joined the topic" }
     Acknowledged:
       type: object
-      required: [messageId, topic, partition, offset, timestamp, durability]
+      required: [topic, partition, timestamp, durability]
       properties:
         messageId: { type: string }
         topic: { type: string }
@@ -1075,6 +1433,7 @@ components:
         offset: { type: integer, format: int64 }
         timestamp: { type: string, format: date-time }
         durability: { $ref: '#/components/schemas/Durability' }
+        scheduleId: { type: string, description: "Of a message that is not due yet, in the place of messageId and offset" }
     FetchedMessage:
       type: object
       required: [offset, messageId, timestamp, payload, headers]
@@ -1131,8 +1490,177 @@ components:
         partitions: { type: array, items: { $ref: '#/components/schemas/PartitionProgress' } }
         lag: { type: integer, format: int64 }
         problems: { type: array, description: "What keeps the group from going on, and what helps", items: { type: string } }
-        ackMode: { type: string, description: "How the group reads its topics: LOG" }
+        ackMode: { type: string, description: "How the group reads its topics: LOG or QUEUE" }
         createdAt: { type: string, format: date-time, description: When its first member came; missing where it has nothing but offsets }
+        settings: { $ref: '#/components/schemas/GroupConfig' }
+        topics: { type: array, items: { $ref: '#/components/schemas/QueueTopic' }, description: "Of a queue group, one for each of its topics" }
+    GroupConfig:
+      type: object
+      additionalProperties: false
+      properties:
+        ackMode: { type: string, enum: [LOG, QUEUE], description: "A log group without members can become a queue group; there is no way back" }
+        filter: { type: string, description: "A message selector of Jakarta Messaging; empty for all messages" }
+        lease: { type: string, description: "100ms to 12h; 30s at first. This and what follows is for queue groups" }
+        prefetch: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Unsettled messages that a Subscribe holds; 10 at first" }
+        maxAttempts: { type: integer, format: int32, minimum: 1, maximum: 10000, description: "5 at first" }
+        backoff: { type: string, description: "After the first nack without a delay, doubled after each further one; 1s at first" }
+        backoffMax: { type: string, description: "5m at first" }
+        afterLastAttempt: { type: string, enum: [dead_letter, park_key] }
+        brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "A partition pauses where more of its last 100 keys have failed for good; 80 at first" }
+    QueueTopic:
+      type: object
+      required: [topic, ready, leased, delayed, blocked, parked, dead, oldestAge, acknowledged, filtered, expired, removed, stateBytes, redrive]
+      properties:
+        topic: { type: string }
+        ready: { type: integer, format: int64 }
+        leased: { type: integer, format: int64 }
+        delayed: { type: integer, format: int64 }
+        blocked: { type: integer, format: int64, description: "Behind an earlier message of their key" }
+        parked: { type: integer, format: int64 }
+        dead: { type: integer, format: int64 }
+        oldestAge: { type: string, description: "Of the oldest that is neither done nor dead, such as 1500ms" }
+        acknowledged: { type: integer, format: int64, description: "This and the next three count from the group's beginning" }
+        filtered: { type: integer, format: int64 }
+        expired: { type: integer, format: int64 }
+        removed: { type: integer, format: int64, description: "Taken by retention before they were delivered" }
+        stateBytes: { type: integer, format: int64, description: "Of each node's heap" }
+        redrive: { $ref: '#/components/schemas/RedriveJob' }
+    DeliveryState: { type: string, enum: [ready, leased, delayed, blocked, parked, dead, done, filtered, expired, skipped, removed] }
+    Receive:
+      type: object
+      additionalProperties: false
+      properties:
+        max: { type: integer, format: int32, minimum: 1, maximum: 1000, description: "1 where it is missing" }
+        wait: { type: string, description: "For the first message, up to 30s; 0s where it is missing" }
+        lease: { type: string, description: "100ms to 12h; the group's where it is missing" }
+        encoding: { $ref: '#/components/schemas/Encoding' }
+        consumerId: { type: string, description: "Who holds the messages, for explanations" }
+    ReceivedMessage:
+      type: object
+      required: [token, attempt, partition, offset, messageId, timestamp, payload, headers]
+      properties:
+        token: { type: string, description: "Settles the message" }
+        attempt: { type: integer, format: int32, description: "1 for the first" }
+        partition: { type: integer, format: int32 }
+        offset: { type: integer, format: int64 }
+        messageId: { type: string }
+        timestamp: { type: string, format: date-time }
+        key: { type: string }
+        payload: { type: string }
+        headers: { type: object, additionalProperties: { type: string } }
+    Received:
+      type: object
+      required: [messages, lease]
+      properties:
+        messages: { type: array, items: { $ref: '#/components/schemas/ReceivedMessage' } }
+        lease: { type: string, description: "For how long they are leased" }
+    WorkResult:
+      type: object
+      required: [token, action]
+      additionalProperties: false
+      properties:
+        token: { type: string }
+        action: { type: string, enum: [ack, release, nack, reject, renew, park] }
+        delay: { type: string, description: "Of nack, in the place of the backoff; of renew, in the place of the lease" }
+        reason: { type: string, description: "For people; 1000 characters are kept" }
+    Settle:
+      type: object
+      required: [results]
+      additionalProperties: false
+      properties:
+        results: { type: array, items: { $ref: '#/components/schemas/WorkResult' }, description: "At most 1000" }
+    SettleResult:
+      type: object
+      required: [token, ok]
+      properties:
+        token: { type: string }
+        ok: { type: boolean, description: "With state where it is true, else with error" }
+        state: { $ref: '#/components/schemas/DeliveryState' }
+        error: { $ref: '#/components/schemas/Problem' }
+    Settled:
+      type: object
+      required: [results]
+      properties:
+        results: { type: array, items: { $ref: '#/components/schemas/SettleResult' } }
+    Place:
+      type: object
+      required: [offset]
+      additionalProperties: false
+      properties:
+        partition: { type: integer, format: int32, description: "0 where it is missing" }
+        offset: { type: integer, format: int64 }
+    Explained:
+      type: object
+      required: [state, text, attempts]
+      properties:
+        state: { $ref: '#/components/schemas/DeliveryState' }
+        text: { type: string, description: "All of it in words, with what helps" }
+        attempts: { type: integer, format: int32, description: "Those that have failed" }
+        consumerId: { type: string, description: "Who holds it" }
+        until: { type: string, format: date-time, description: "The end of its lease or delay" }
+        since: { type: string, format: date-time, description: "When it died or was parked" }
+        behindOffset: { type: integer, format: int64, description: "The message of its key that it waits for" }
+        cause: { type: string, description: "Why it has failed for good, such as rejected" }
+        reason: { type: string, description: "What its consumer has said" }
+        deadLetter: { $ref: '#/components/schemas/Place' }
+    Content:
+      type: object
+      required: [payload, headers]
+      properties:
+        key: { type: string }
+        payload: { type: string }
+        headers: { type: object, additionalProperties: { type: string } }
+    QueuedMessage:
+      type: object
+      required: [partition, offset, messageId, timestamp, payload, headers, explanation]
+      properties:
+        partition: { type: integer, format: int32 }
+        offset: { type: integer, format: int64 }
+        messageId: { type: string }
+        timestamp: { type: string, format: date-time }
+        key: { type: string }
+        payload: { type: string }
+        headers: { type: object, additionalProperties: { type: string } }
+        explanation: { $ref: '#/components/schemas/Explained' }
+        original: { $ref: '#/components/schemas/Content' }
+    QueuedMessageList:
+      type: object
+      required: [messages]
+      properties:
+        messages: { type: array, items: { $ref: '#/components/schemas/QueuedMessage' } }
+        nextPageToken: { type: string, description: "Missing on the last page; an empty page of a search may have one" }
+    EditMessage:
+      type: object
+      additionalProperties: false
+      properties:
+        payload: { type: string, description: "Stays where it is missing" }
+        headers: { type: object, additionalProperties: { type: string }, description: "In the place of those of the same names" }
+        encoding: { $ref: '#/components/schemas/Encoding' }
+    Selection:
+      type: object
+      required: [messages]
+      additionalProperties: false
+      properties:
+        messages: { type: array, items: { $ref: '#/components/schemas/Place' }, description: "1 to 1000" }
+    Changed:
+      type: object
+      required: [changed]
+      properties:
+        changed: { type: integer, format: int32, description: "Those in another state are left as they are" }
+    Redrive:
+      type: object
+      additionalProperties: false
+      properties:
+        action: { type: string, enum: [start, stop, resume, cancel, show], description: "start where it is missing" }
+        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Of start, 1 to 1000; all that are dead or parked now where it is missing" }
+        perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Of start, for each partition; 1000 where it is missing" }
+    RedriveJob:
+      type: object
+      required: [state, redriven, remaining]
+      properties:
+        state: { type: string, enum: [none, running, stopped, cancelled, finished] }
+        redriven: { type: integer, format: int64 }
+        remaining: { type: integer, format: int64 }
     GroupOffsets:
       type: object
       required: [partitions]

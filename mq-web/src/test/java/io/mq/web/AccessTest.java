@@ -57,6 +57,14 @@ class AccessTest {
             Map.entry("POST /api/v1/topics/{topic}/messages", "{'payload': ''}"),
             Map.entry("PUT /api/v1/groups/{group}/offsets", "{'topic': 'orders', 'offset': 0}"),
             Map.entry("POST /api/v1/groups/{group}/seek", "{'topic': 'orders', 'offset': 0}"),
+            Map.entry("PUT /api/v1/groups/{group}", "{}"),
+            Map.entry("PATCH /api/v1/groups/{group}", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/receive", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/settle", "{'results': []}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/free", "{'messages': [{'offset': 0}]}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/skip", "{'messages': [{'offset': 0}]}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/redrive", "{}"),
+            Map.entry("PATCH /api/v1/topics/{topic}/groups/{group}/messages/{partition}/{offset}", "{'payload': ''}"),
             Map.entry("PUT /api/v1/cluster/shards/{shard}/leader", "{'nodeId': 'x'}"),
             Map.entry("POST /api/v1/access/users", "{'name': 'new'}"),
             Map.entry("PATCH /api/v1/access/users/{name}", "{'roles': []}"),
@@ -151,6 +159,8 @@ class AccessTest {
             path += "?topic=orders";
         } else if (operation.equals("DELETE /api/v1/access/quotas")) {
             path += "?role=r";
+        } else if (path.endsWith("/explain")) {
+            path += "?offset=0";
         } else if (path.endsWith("/why")) {
             path += "?operation=publish&resource=topic:orders";
         }

@@ -1,12 +1,9 @@
 package io.mq.web;
 
-import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
-import io.mq.core.cluster.NodeAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,12 +22,7 @@ class ForwardedRequestsTest extends RequestsContract {
     @Override
     protected InetSocketAddress server() throws IOException {
         leader = new WebFixture(leaderDirectory, Leadership.ALONE);
-        KnownLeadership leadership = new KnownLeadership();
-        leadership.update(
-                false,
-                Optional.of(new NodeAddresses(
-                        "n1", "", "127.0.0.1:" + leader.address().getPort())));
-        fixture = new WebFixture(directory, leadership);
+        fixture = leader.follower(directory);
         return fixture.address();
     }
 

@@ -2,6 +2,7 @@ package io.mq.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.ws.rs.ApplicationPath;
@@ -199,8 +200,8 @@ class OpenApiTest {
     }
 
     private static void assertMembers(String where, Class<?> body, Object schema) {
-        Map<String, RecordComponent> components = Arrays.stream(body.getRecordComponents())
-                .collect(Collectors.toMap(RecordComponent::getName, Function.identity()));
+        Map<String, RecordComponent> components =
+                Arrays.stream(body.getRecordComponents()).collect(Collectors.toMap(Field::nameOf, Function.identity()));
         Object required = at(schema, "required");
 
         assertThat(((Map<?, ?>) at(schema, "properties")).keySet()).as(where).isEqualTo(components.keySet());
@@ -217,6 +218,11 @@ class OpenApiTest {
             assertThat(min == null ? null : min.toString())
                     .as(where + " " + name)
                     .isEqualTo(within == null ? null : Long.toString(within.min()));
+            if (component.getGenericType() instanceof ParameterizedType list
+                    && list.getActualTypeArguments()[0] instanceof Class<?> element
+                    && element.isRecord()) {
+                assertMembers(where + " " + name, element, at(schema, "properties", name, "items"));
+            }
             if (component.getType().isRecord()) {
                 assertMembers(where + " " + name, component.getType(), at(schema, "properties", name));
             }

@@ -24,11 +24,11 @@ class TopicJsonTest {
     @Test
     void settingsAreReadAsTheyAreShown() {
         assertMeans(
-                new TopicSettings("7d", 1000L, 10, true),
+                new TopicSettings("7d", 1000L, 10, true, null, null),
                 new TopicConfig(
                         Optional.of(Duration.ofDays(7)), OptionalLong.of(1000), OptionalInt.of(10), Optional.of(true)));
         assertMeans(
-                new TopicSettings("forever", 0L, null, null),
+                new TopicSettings("forever", 0L, null, null, null, null),
                 new TopicConfig(
                         Optional.of(TopicConfig.FOREVER),
                         OptionalLong.of(TopicConfig.UNLIMITED),
@@ -38,8 +38,8 @@ class TopicJsonTest {
 
     @Test
     void falseIsAnotherAnswerThanNone() {
-        assertMeans(new TopicSettings(null, null, null, false), validating(false));
-        assertMeans(new TopicSettings(null, null, null, null), TopicConfig.DEFAULTS);
+        assertMeans(new TopicSettings(null, null, null, false, null, null), validating(false));
+        assertMeans(new TopicSettings(null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.BrokerListener;
 import io.mq.core.broker.BrokerPlatform;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.Configuration;
 import io.mq.core.session.Audit;
 import io.mq.core.session.OtherUsers;
@@ -130,6 +132,15 @@ final class WebFixture implements AutoCloseable {
         ServletRegistration servlet = context.addServlet(path, new ServletContainer(config));
         servlet.setAsyncSupported(true);
         servlet.addMapping(path + "/*");
+    }
+
+    /** Another node, which takes this one for the leader. */
+    WebFixture follower(Path directory) throws IOException {
+        KnownLeadership leadership = new KnownLeadership();
+        leadership.update(
+                false,
+                Optional.of(new NodeAddresses("n1", "", "127.0.0.1:" + address().getPort())));
+        return new WebFixture(directory, leadership);
     }
 
     Broker broker() {

@@ -1,33 +1,33 @@
 package io.mq.core.backlog;
 
-import java.util.Objects;
-import io.mq.core.message.QueueId;
-import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
-import io.mq.core.message.Packer;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.Unpacker;
-import java.nio.ByteBuffer;
-import java.util.stream.Stream;
-import io.mq.core.command.SettleCommand;
-import io.mq.core.command.LeaseCommand;
-import java.util.function.Predicate;
-import java.util.Optional;
-import java.util.List;
 import io.mq.core.command.CopyMessagesCommand;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.function.Supplier;
-import io.mq.core.command.RedriveCommand;
-import io.mq.core.message.Place;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.SettleCommand;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What a queue group has yet to do in one partition. All messages from {@link #next} on are untouched. Below it, each one that the group
@@ -36,223 +36,326 @@ import io.mq.core.command.LeaseCommand.Granted;
  * <p>Changed by the state's thread, read by any.
  */
 public final class Backlog {
-/** The number of the page that has all but the slots. */
-private static final long HEAD = -1;
+    /** The number of the page that has all but the slots. */
+    private static final long HEAD = -1;
 
-private static final int EMPTY_HEAP_BYTES = 800;
-private static final List<Status> UNSETTLED = Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
+    private static final int EMPTY_HEAP_BYTES = 800;
+    private static final List<Status> UNSETTLED =
+            Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
 
-private final QueueId id;
-private final Slots slots;
-private final KeyOrder order;
-private final RedriveJob job;
-private final Brake brake = new Brake();
-private final History history = new History();
-private final Transitions transitions;
-private long next;
+    private final QueueId id;
+    private final Slots slots;
+    private final KeyOrder order;
+    private final RedriveJob job;
+    private final Brake brake = new Brake();
+    private final History history = new History();
+    private final Transitions transitions;
+    private long next;
 
-/**
- * What a lease would find.
- *
- * @param allowance how many messages the brake lets through
- * @param heldMax of the first message that is ready, as in {@link Granted}
- * @param isDue whether time may have something to change
- */
-public record Outlook(long next, int ready, int blocked, int open, int allowance, int heldMax, boolean isDue) { public boolean isBraked() { return allowance < Integer.MAX_VALUE; } }
+    /**
+     * What a lease would find.
+     *
+     * @param allowance how many messages the brake lets through
+     * @param heldMax of the first message that is ready, as in {@link Granted}
+     * @param isDue whether time may have something to change
+     */
+    public record Outlook(long next, int ready, int blocked, int open, int allowance, int heldMax, boolean isDue) {
+        public boolean isBraked() {
+            return allowance < Integer.MAX_VALUE;
+        }
+    }
 
-private Backlog(QueueId id, Slots slots) {
-this.id = id; this.slots = slots; this.order = new KeyOrder(slots); this.job = new RedriveJob(slots);
-this.transitions = new Transitions(slots, order, brake, history, job);
-}
+    private Backlog(QueueId id, Slots slots) {
+        this.id = id;
+        this.slots = slots;
+        this.order = new KeyOrder(slots);
+        this.job = new RedriveJob(slots);
+        this.transitions = new Transitions(slots, order, brake, history, job);
+    }
 
-public static Backlog beginning(QueueId id, long offset) {
-Backlog backlog = new Backlog(id, new Slots());
-backlog.passTo(offset, DeliveryState.SKIPPED);
-return backlog;
-}
+    public static Backlog beginning(QueueId id, long offset) {
+        Backlog backlog = new Backlog(id, new Slots());
+        backlog.passTo(offset, DeliveryState.SKIPPED);
+        return backlog;
+    }
 
-public QueueId id() { return id; }
+    public QueueId id() {
+        return id;
+    }
 
-// --- commands ---
+    // --- commands ---
 
-public synchronized List<List<Granted>> lease(LeaseCommand command) {
-admit(command.admission());
-transitions.passTime(command.now(), command.retries());
-return command.wants().stream().map(want -> transitions.grant(want, command)).toList();
-}
+    public synchronized List<List<Granted>> lease(LeaseCommand command) {
+        admit(command.admission());
+        transitions.passTime(command.now(), command.retries());
+        return command.wants().stream()
+                .map(want -> transitions.grant(want, command))
+                .toList();
+    }
 
-private void admit(Admission admission) {
-if (admission.from() > next) {
-// A seek has moved the queue back since its log was read.
-return;
-}
-for (Arrival arrival : admission.arrivals()) {
-if (arrival.offset() >= next) {
-passTo(arrival.offset(), DeliveryState.FILTERED);
-Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
-slot.notes = arrival.ttlMillis() == 0 ? Notes.NONE : Notes.expiring(arrival.appendedAt() + arrival.ttlMillis());
-order.add(slot);
-}
-}
-passTo(admission.to(), DeliveryState.FILTERED);
-}
+    private void admit(Admission admission) {
+        if (admission.from() > next) {
+            // A seek has moved the queue back since its log was read.
+            return;
+        }
+        for (Arrival arrival : admission.arrivals()) {
+            if (arrival.offset() >= next) {
+                passTo(arrival.offset(), DeliveryState.FILTERED);
+                Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
+                slot.notes = arrival.ttlMillis() == 0
+                        ? Notes.NONE
+                        : Notes.expiring(arrival.appendedAt() + arrival.ttlMillis());
+                order.add(slot);
+            }
+        }
+        passTo(admission.to(), DeliveryState.FILTERED);
+    }
 
-private void passTo(long offset, DeliveryState why) { history.add(next, offset, why); next = Math.max(next, offset); }
+    private void passTo(long offset, DeliveryState why) {
+        history.add(next, offset, why);
+        next = Math.max(next, offset);
+    }
 
-public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
-return command.verdicts().stream().map(verdict -> transitions.settle(verdict, command.now(), command.retries())).toList();
-}
+    public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
+        return command.verdicts().stream()
+                .map(verdict -> transitions.settle(verdict, command.now(), command.retries()))
+                .toList();
+    }
 
-/** Whoever starts or resumes a redrive has mended something, so that releases the brake. */
-public synchronized int redrive(RedriveCommand command) {
-job.steer(command);
-if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) { brake.release(); }
-job.take(command.now()).forEach(transitions::revive);
-return (int) job.progress().remaining();
-}
+    /** Whoever starts or resumes a redrive has mended something, so that releases the brake. */
+    public synchronized int redrive(RedriveCommand command) {
+        job.steer(command);
+        if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) {
+            brake.release();
+        }
+        job.take(command.now()).forEach(transitions::revive);
+        return (int) job.progress().remaining();
+    }
 
-public synchronized boolean accepts(CopyMessagesCommand command) {
-Predicate<Source> fits = source -> fits(source, command.purpose());
-return command.purpose() == Purpose.KEEP ? command.sources().stream().anyMatch(fits) : command.sources().stream().allMatch(fits);
-}
+    public synchronized boolean accepts(CopyMessagesCommand command) {
+        Predicate<Source> fits = source -> fits(source, command.purpose());
+        return command.purpose() == Purpose.KEEP
+                ? command.sources().stream().anyMatch(fits)
+                : command.sources().stream().allMatch(fits);
+    }
 
-private boolean fits(Source source, Purpose purpose) {
-Slot slot = slots.find(source.offset());
-return slot != null && slot.content(id.partition()).equals(source.content()) && switch (purpose) {
-case BURY -> slot.status == Status.UNBURIED;
-case EDIT -> slot.status.isEditable();
-case KEEP -> true;
-};
-}
+    private boolean fits(Source source, Purpose purpose) {
+        Slot slot = slots.find(source.offset());
+        return slot != null
+                && slot.content(id.partition()).equals(source.content())
+                && switch (purpose) {
+                    case BURY -> slot.status == Status.UNBURIED;
+                    case EDIT -> slot.status.isEditable();
+                    case KEEP -> true;
+                };
+    }
 
-/** @param baseOffset where the command's batch was appended */
-public synchronized void copied(CopyMessagesCommand command, long baseOffset) {
-long offset = baseOffset;
-for (Source source : command.sources()) {
-Place copy = new Place(command.target(), offset++);
-if (!fits(source, command.purpose())) { continue; }
-Slot slot = slots.find(source.offset());
-slot.bytes = source.bytes();
-if (command.purpose() == Purpose.BURY) { slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy)); }
-else { slots.note(slot, slot.notes.copied(Optional.of(copy), command.purpose() == Purpose.EDIT)); }
-}
-}
+    /** @param baseOffset where the command's batch was appended */
+    public synchronized void copied(CopyMessagesCommand command, long baseOffset) {
+        long offset = baseOffset;
+        for (Source source : command.sources()) {
+            Place copy = new Place(command.target(), offset++);
+            if (!fits(source, command.purpose())) {
+                continue;
+            }
+            Slot slot = slots.find(source.offset());
+            slot.bytes = source.bytes();
+            if (command.purpose() == Purpose.BURY) {
+                slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy));
+            } else {
+                slots.note(slot, slot.notes.copied(Optional.of(copy), command.purpose() == Purpose.EDIT));
+            }
+        }
+    }
 
-/** Everything from this offset on is untouched again. Of what is before it, only the dead stay. */
-public synchronized void seek(long offset) {
-slots.all().filter(slot -> slot.offset >= offset || !slot.status.isDead()).toList().forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
-passTo(offset, DeliveryState.SKIPPED);
-history.forgetFrom(offset);
-brake.release();
-next = offset;
-}
+    /** Everything from this offset on is untouched again. Of what is before it, only the dead stay. */
+    public synchronized void seek(long offset) {
+        slots.all()
+                .filter(slot -> slot.offset >= offset || !slot.status.isDead())
+                .toList()
+                .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
+        passTo(offset, DeliveryState.SKIPPED);
+        history.forgetFrom(offset);
+        brake.release();
+        next = offset;
+    }
 
-// --- retention ---
+    // --- retention ---
 
-/** The lowest offset of a log that has to stay until its record is copied; {@link Long#MAX_VALUE} for none. */
-public synchronized long firstNeeded(PartitionId log) {
-return storedIn(log, Long.MAX_VALUE).filter(this::needsRecord).mapToLong(slot -> slot.content(id.partition()).offset()).min().orElse(Long.MAX_VALUE);
-}
+    /** The lowest offset of a log that has to stay until its record is copied; {@link Long#MAX_VALUE} for none. */
+    public synchronized long firstNeeded(PartitionId log) {
+        return storedIn(log, Long.MAX_VALUE)
+                .filter(this::needsRecord)
+                .mapToLong(slot -> slot.content(id.partition()).offset())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
 
-/** Some of the messages that keep a log from starting at an offset. */
-public synchronized List<Item> needing(PartitionId log, long start, int max) {
-return storedIn(log, start).filter(this::needsRecord).limit(max).map(this::itemOf).toList();
-}
+    /** Some of the messages that keep a log from starting at an offset. */
+    public synchronized List<Item> needing(PartitionId log, long start, int max) {
+        return storedIn(log, start)
+                .filter(this::needsRecord)
+                .limit(max)
+                .map(this::itemOf)
+                .toList();
+    }
 
-private Stream<Slot> storedIn(PartitionId log, long before) {
-return slots.all().filter(slot -> { Place content = slot.content(id.partition()); return content.log().equals(log) && content.offset() < before; });
-}
+    private Stream<Slot> storedIn(PartitionId log, long before) {
+        return slots.all().filter(slot -> {
+            Place content = slot.content(id.partition());
+            return content.log().equals(log) && content.offset() < before;
+        });
+    }
 
-/** Retention takes what nobody has touched, as it does from log groups, and dead letters when their time is over. */
-private boolean needsRecord(Slot slot) {
-return slot.notes.copy().isPresent() || switch (slot.status) {
-case READY -> slot.attempts > 0;
-case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
-case LEASED, DELAYED, PARKED, UNBURIED -> true;
-case BURIED -> false;
-};
-}
+    /** Retention takes what nobody has touched, as it does from log groups, and dead letters when their time is over. */
+    private boolean needsRecord(Slot slot) {
+        return slot.notes.copy().isPresent()
+                || switch (slot.status) {
+                    case READY -> slot.attempts > 0;
+                    case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
+                    case LEASED, DELAYED, PARKED, UNBURIED -> true;
+                    case BURIED -> false;
+                };
+    }
 
-/** A log has given up its records below an offset: the partition's own, a side log, or that of its dead letters. */
-public synchronized void truncated(PartitionId log, long start) {
-for (Slot slot : storedIn(log, start).toList()) {
-if (slot.notes.copy().isPresent()) {
-// The dead letters were deleted under a redriven message. Its own record may still be there.
-slots.note(slot, slot.notes.copied(Optional.empty(), false));
-} else { transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED); }
-}
-if (log.equals(id.partition())) { passTo(start, DeliveryState.REMOVED); }
-}
+    /** A log has given up its records below an offset: the partition's own, a side log, or that of its dead letters. */
+    public synchronized void truncated(PartitionId log, long start) {
+        for (Slot slot : storedIn(log, start).toList()) {
+            if (slot.notes.copy().isPresent()) {
+                // The dead letters were deleted under a redriven message. Its own record may still be there.
+                slots.note(slot, slot.notes.copied(Optional.empty(), false));
+            } else {
+                transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED);
+            }
+        }
+        if (log.equals(id.partition())) {
+            passTo(start, DeliveryState.REMOVED);
+        }
+    }
 
-// --- views ---
+    // --- views ---
 
-public synchronized long next() { return next; }
+    public synchronized long next() {
+        return next;
+    }
 
-/** The oldest message that is neither done nor dead, of those below {@link #next}. */
-public synchronized Optional<Item> oldest() {
-return UNSETTLED.stream().map(slots::first).filter(Objects::nonNull).min(Comparator.comparingLong(slot -> slot.offset)).map(this::itemOf);
-}
+    /** The oldest message that is neither done nor dead, of those below {@link #next}. */
+    public synchronized Optional<Item> oldest() {
+        return UNSETTLED.stream()
+                .map(slots::first)
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(slot -> slot.offset))
+                .map(this::itemOf);
+    }
 
-public synchronized Outlook outlook(long now, RetryPolicy retries) {
-Slot first = slots.first(Status.READY);
-int open = 0;
-for (Status status : UNSETTLED) { open += slots.count(status); }
-return new Outlook(next, slots.count(Status.READY), slots.count(Status.BLOCKED), open, brake.allowance(retries, now),
-first == null ? Integer.MAX_VALUE : first.heldMax(retries), slots.mayBeDue(now) || job.allowance(now) > 0);
-}
+    public synchronized Outlook outlook(long now, RetryPolicy retries) {
+        Slot first = slots.first(Status.READY);
+        int open = 0;
+        for (Status status : UNSETTLED) {
+            open += slots.count(status);
+        }
+        return new Outlook(
+                next,
+                slots.count(Status.READY),
+                slots.count(Status.BLOCKED),
+                open,
+                brake.allowance(retries, now),
+                first == null ? Integer.MAX_VALUE : first.heldMax(retries),
+                slots.mayBeDue(now) || job.allowance(now) > 0);
+    }
 
-public synchronized Optional<Item> find(long offset) { return Optional.ofNullable(slots.find(offset)).map(this::itemOf); }
+    public synchronized Optional<Item> find(long offset) {
+        return Optional.ofNullable(slots.find(offset)).map(this::itemOf);
+    }
 
-public synchronized List<Item> list(Status status, long fromOffset, int max) { return slots.from(status, fromOffset).limit(max).map(this::itemOf).toList(); }
+    public synchronized List<Item> list(Status status, long fromOffset, int max) {
+        return slots.from(status, fromOffset).limit(max).map(this::itemOf).toList();
+    }
 
-public synchronized List<Item> leasedUnder(Predicate<Lease> which) {
-return slots.from(Status.LEASED, 0).filter(slot -> which.test(slot.hold.lease())).map(this::itemOf).toList();
-}
+    public synchronized List<Item> leasedUnder(Predicate<Lease> which) {
+        return slots.from(Status.LEASED, 0)
+                .filter(slot -> which.test(slot.hold.lease()))
+                .map(this::itemOf)
+                .toList();
+    }
 
-private Item itemOf(Slot slot) {
-return new Item(slot.offset, slot.status, slot.attempts, slot.appendedAt, slot.time, Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
-slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(), slot.content(id.partition()), slot.notes);
-}
+    private Item itemOf(Slot slot) {
+        return new Item(
+                slot.offset,
+                slot.status,
+                slot.attempts,
+                slot.appendedAt,
+                slot.time,
+                Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
+                slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
+                slot.content(id.partition()),
+                slot.notes);
+    }
 
-/** How a message below {@link #next} that has no slot has left the queue; empty where that is forgotten. */
-public synchronized Optional<DeliveryState> endOf(long offset) { return history.endOf(offset); }
+    /** How a message below {@link #next} that has no slot has left the queue; empty where that is forgotten. */
+    public synchronized Optional<DeliveryState> endOf(long offset) {
+        return history.endOf(offset);
+    }
 
-public synchronized int heldBy(long memberId) { return order.heldBy(memberId); }
+    public synchronized int heldBy(long memberId) {
+        return order.heldBy(memberId);
+    }
 
-public synchronized int count(Status status) { return slots.count(status); }
+    public synchronized int count(Status status) {
+        return slots.count(status);
+    }
 
-/** How many have ever left the queue in this way. */
-public synchronized long total(DeliveryState end) { return history.total(end); }
+    /** How many have ever left the queue in this way. */
+    public synchronized long total(DeliveryState end) {
+        return history.total(end);
+    }
 
-public synchronized RedriveProgress redriveProgress() { return job.progress(); }
+    public synchronized RedriveProgress redriveProgress() {
+        return job.progress();
+    }
 
-/** An estimate. */
-public synchronized long heapBytes() { return EMPTY_HEAP_BYTES + slots.heapBytes() + order.heapBytes() + history.heapBytes(); }
+    /** An estimate. */
+    public synchronized long heapBytes() {
+        return EMPTY_HEAP_BYTES + slots.heapBytes() + order.heapBytes() + history.heapBytes();
+    }
 
-/** Has several views answer of one moment. */
-public synchronized <T> T atOnce(Supplier<T> views) { return views.get(); }
+    /** Has several views answer of one moment. */
+    public synchronized <T> T atOnce(Supplier<T> views) {
+        return views.get();
+    }
 
-// --- checkpoints ---
+    // --- checkpoints ---
 
-/** The pages that may have changed since the last call, by number; empty for one that is gone. */
-public synchronized Map<Long, Optional<ByteBuffer>> takeChanges() {
-Map<Long, Optional<ByteBuffer>> pages = slots.takeChanges();
-pages.put(HEAD, Optional.of(Packer.pack(out -> { out.add(next); history.pack(out); brake.pack(out); job.pack(out); })));
-return pages;
-}
+    /** The pages that may have changed since the last call, by number; empty for one that is gone. */
+    public synchronized Map<Long, Optional<ByteBuffer>> takeChanges() {
+        Map<Long, Optional<ByteBuffer>> pages = slots.takeChanges();
+        pages.put(HEAD, Optional.of(Packer.pack(out -> {
+            out.add(next);
+            history.pack(out);
+            brake.pack(out);
+            job.pack(out);
+        })));
+        return pages;
+    }
 
-/** All that a checkpoint may have. */
-public synchronized List<Long> pageNumbers() { return Stream.concat(Stream.of(HEAD), slots.pageNumbers()).toList(); }
+    /** All that a checkpoint may have. */
+    public synchronized List<Long> pageNumbers() {
+        return Stream.concat(Stream.of(HEAD), slots.pageNumbers()).toList();
+    }
 
-public static Backlog load(QueueId id, Map<Long, ByteBuffer> pages) {
-Slots slots = new Slots();
-pages.forEach((number, page) -> { if (number != HEAD) { slots.load(page); } });
-Backlog backlog = new Backlog(id, slots);
-Unpacker head = new Unpacker(pages.get(HEAD).duplicate());
-backlog.next = head.nextLong();
-backlog.history.load(head);
-backlog.brake.load(head);
-backlog.job.load(head);
-return backlog;
-}
+    public static Backlog load(QueueId id, Map<Long, ByteBuffer> pages) {
+        Slots slots = new Slots();
+        pages.forEach((number, page) -> {
+            if (number != HEAD) {
+                slots.load(page);
+            }
+        });
+        Backlog backlog = new Backlog(id, slots);
+        Unpacker head = new Unpacker(pages.get(HEAD).duplicate());
+        backlog.next = head.nextLong();
+        backlog.history.load(head);
+        backlog.brake.load(head);
+        backlog.job.load(head);
+        return backlog;
+    }
 }

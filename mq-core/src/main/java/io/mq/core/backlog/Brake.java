@@ -1,65 +1,94 @@
 package io.mq.core.backlog;
 
 import io.mq.core.message.Packer;
-import java.util.LinkedHashMap;
+import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.mq.core.message.RetryPolicy;
 
 /** Keeps a broken consumer from emptying a partition into its dead letters. While it is on, single messages try whether work succeeds again. */
 final class Brake {
-private static final int KEYS = 100;
-private static final long TRIAL_MILLIS = 10_000;
+    private static final int KEYS = 100;
+    private static final long TRIAL_MILLIS = 10_000;
 
-/** So that two good trials release the default brake, and one good message among ten does not for long. */
-private static final int FORGIVEN_BY_TRIAL = 10;
+    /** So that two good trials release the default brake, and one good message among ten does not for long. */
+    private static final int FORGIVEN_BY_TRIAL = 10;
 
-/** Whether each of the last keys has failed for good, the oldest first; empty while none has. */
-private final Map<Long, Boolean> recent = new LinkedHashMap<>();
+    /** Whether each of the last keys has failed for good, the oldest first; empty while none has. */
+    private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
-private int failures;
-private long nextTrial;
+    private int failures;
+    private long nextTrial;
 
-boolean isOn(RetryPolicy retries) { return failures > retries.brakePercent(); }
+    boolean isOn(RetryPolicy retries) {
+        return failures > retries.brakePercent();
+    }
 
-/** How many messages may be leased. */
-int allowance(RetryPolicy retries, long now) {
-if (!isOn(retries)) { return Integer.MAX_VALUE; }
-return now >= nextTrial ? 1 : 0;
-}
+    /** How many messages may be leased. */
+    int allowance(RetryPolicy retries, long now) {
+        if (!isOn(retries)) {
+            return Integer.MAX_VALUE;
+        }
+        return now >= nextTrial ? 1 : 0;
+    }
 
-void leased(RetryPolicy retries, long now) { if (isOn(retries)) { nextTrial = now + TRIAL_MILLIS; } }
+    void leased(RetryPolicy retries, long now) {
+        if (isOn(retries)) {
+            nextTrial = now + TRIAL_MILLIS;
+        }
+    }
 
-void failed(Slot slot) { note(keyOf(slot), true); }
+    void failed(Slot slot) {
+        note(keyOf(slot), true);
+    }
 
-void succeeded(Slot slot, RetryPolicy retries) {
-if (failures == 0) { return; }
-if (isOn(retries)) {
-List.copyOf(recent.keySet()).stream().limit(FORGIVEN_BY_TRIAL).forEach(this::forget);
-nextTrial = 0;
-}
-note(keyOf(slot), false);
-if (failures == 0) { release(); }
-}
+    void succeeded(Slot slot, RetryPolicy retries) {
+        if (failures == 0) {
+            return;
+        }
+        if (isOn(retries)) {
+            List.copyOf(recent.keySet()).stream().limit(FORGIVEN_BY_TRIAL).forEach(this::forget);
+            nextTrial = 0;
+        }
+        note(keyOf(slot), false);
+        if (failures == 0) {
+            release();
+        }
+    }
 
-void release() { recent.clear(); failures = 0; nextTrial = 0; }
+    void release() {
+        recent.clear();
+        failures = 0;
+        nextTrial = 0;
+    }
 
-private static long keyOf(Slot slot) { return slot.key == Slot.NO_KEY ? slot.offset : slot.key; }
+    private static long keyOf(Slot slot) {
+        return slot.key == Slot.NO_KEY ? slot.offset : slot.key;
+    }
 
-private void note(long key, boolean hasFailed) {
-forget(key);
-if (recent.size() == KEYS) { forget(recent.keySet().iterator().next()); }
-recent.put(key, hasFailed);
-failures += hasFailed ? 1 : 0;
-}
+    private void note(long key, boolean hasFailed) {
+        forget(key);
+        if (recent.size() == KEYS) {
+            forget(recent.keySet().iterator().next());
+        }
+        recent.put(key, hasFailed);
+        failures += hasFailed ? 1 : 0;
+    }
 
-private void forget(long key) { failures -= Boolean.TRUE.equals(recent.remove(key)) ? 1 : 0; }
+    private void forget(long key) {
+        failures -= Boolean.TRUE.equals(recent.remove(key)) ? 1 : 0;
+    }
 
-void pack(Packer out) { out.add(nextTrial).addAll(recent.entrySet(), each -> out.add(each.getKey()).add(each.getValue())); }
+    void pack(Packer out) {
+        out.add(nextTrial)
+                .addAll(recent.entrySet(), each -> out.add(each.getKey()).add(each.getValue()));
+    }
 
-void load(Unpacker in) {
-nextTrial = in.nextLong();
-for (int rest = in.nextInt(); rest > 0; rest--) { note(in.nextLong(), in.nextFlag()); }
-}
+    void load(Unpacker in) {
+        nextTrial = in.nextLong();
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            note(in.nextLong(), in.nextFlag());
+        }
+    }
 }

@@ -1,63 +1,82 @@
 package io.mq.core.backlog;
 
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
-import java.util.Map;
 import io.mq.core.message.Unpacker;
 import java.util.ArrayDeque;
-import java.util.Optional;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Deque;
-import io.mq.core.message.DeliveryState;
+import java.util.Map;
+import java.util.Optional;
 
 /** How many messages have left a queue in which way, and which were the latest that left it without an ack. */
 final class History {
-private static final int RANGES_MAX = 256;
-private static final int RANGE_HEAP_BYTES = 36;
+    private static final int RANGES_MAX = 256;
+    private static final int RANGE_HEAP_BYTES = 36;
 
-private record Range(long from, long to, DeliveryState end) {}
+    private record Range(long from, long to, DeliveryState end) {}
 
-private final Deque<Range> ranges = new ArrayDeque<>();
-private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
+    private final Deque<Range> ranges = new ArrayDeque<>();
+    private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
 
-/** Below this offset, a message that is in no range may have been in one. */
-private long completeFrom;
+    /** Below this offset, a message that is in no range may have been in one. */
+    private long completeFrom;
 
-void add(long from, long to, DeliveryState end) {
-if (from >= to) { return; }
-totals.merge(end, to - from, Long::sum);
-if (end == DeliveryState.DONE) { return; }
-Range last = ranges.peekLast();
-boolean goesOn = last != null && last.to == from && last.end == end;
-ranges.add(new Range(goesOn ? ranges.removeLast().from : from, to, end));
-if (ranges.size() > RANGES_MAX) { completeFrom = Math.max(completeFrom, ranges.removeFirst().to); }
-}
+    void add(long from, long to, DeliveryState end) {
+        if (from >= to) {
+            return;
+        }
+        totals.merge(end, to - from, Long::sum);
+        if (end == DeliveryState.DONE) {
+            return;
+        }
+        Range last = ranges.peekLast();
+        boolean goesOn = last != null && last.to == from && last.end == end;
+        ranges.add(new Range(goesOn ? ranges.removeLast().from : from, to, end));
+        if (ranges.size() > RANGES_MAX) {
+            completeFrom = Math.max(completeFrom, ranges.removeFirst().to);
+        }
+    }
 
-void forgetFrom(long offset) {
-List<Range> kept = ranges.stream().filter(range -> range.from < offset).map(range -> new Range(range.from, Math.min(range.to, offset), range.end)).toList();
-ranges.clear();
-ranges.addAll(kept);
-completeFrom = Math.min(completeFrom, offset);
-}
+    void forgetFrom(long offset) {
+        List<Range> kept = ranges.stream()
+                .filter(range -> range.from < offset)
+                .map(range -> new Range(range.from, Math.min(range.to, offset), range.end))
+                .toList();
+        ranges.clear();
+        ranges.addAll(kept);
+        completeFrom = Math.min(completeFrom, offset);
+    }
 
-/** Empty where that is forgotten. */
-Optional<DeliveryState> endOf(long offset) {
-return ranges.stream().filter(range -> range.from <= offset && offset < range.to).map(Range::end).findAny()
-.or(() -> Optional.of(DeliveryState.DONE).filter(done -> offset >= completeFrom));
-}
+    /** Empty where that is forgotten. */
+    Optional<DeliveryState> endOf(long offset) {
+        return ranges.stream()
+                .filter(range -> range.from <= offset && offset < range.to)
+                .map(Range::end)
+                .findAny()
+                .or(() -> Optional.of(DeliveryState.DONE).filter(done -> offset >= completeFrom));
+    }
 
-long total(DeliveryState end) { return totals.getOrDefault(end, 0L); }
+    long total(DeliveryState end) {
+        return totals.getOrDefault(end, 0L);
+    }
 
-int heapBytes() { return ranges.size() * RANGE_HEAP_BYTES; }
+    int heapBytes() {
+        return ranges.size() * RANGE_HEAP_BYTES;
+    }
 
-void pack(Packer out) {
-out.add(completeFrom).addAll(ranges, range -> out.add(range.from).add(range.to).add(range.end));
-out.addAll(totals.entrySet(), total -> out.add(total.getKey()).add(total.getValue()));
-}
+    void pack(Packer out) {
+        out.add(completeFrom)
+                .addAll(ranges, range -> out.add(range.from).add(range.to).add(range.end));
+        out.addAll(totals.entrySet(), total -> out.add(total.getKey()).add(total.getValue()));
+    }
 
-void load(Unpacker in) {
-completeFrom = in.nextLong();
-ranges.addAll(in.nextList(() -> new Range(in.nextLong(), in.nextLong(), in.nextOf(DeliveryState.values()))));
-for (int rest = in.nextInt(); rest > 0; rest--) { totals.put(in.nextOf(DeliveryState.values()), in.nextLong()); }
-}
+    void load(Unpacker in) {
+        completeFrom = in.nextLong();
+        ranges.addAll(in.nextList(() -> new Range(in.nextLong(), in.nextLong(), in.nextOf(DeliveryState.values()))));
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            totals.put(in.nextOf(DeliveryState.values()), in.nextLong());
+        }
+    }
 }

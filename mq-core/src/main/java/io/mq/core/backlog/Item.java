@@ -1,9 +1,9 @@
 package io.mq.core.backlog;
 
-import java.util.OptionalLong;
-import java.util.Optional;
-import io.mq.core.message.Place;
 import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.message.Place;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A message that its queue is not done with, as it was when somebody looked.
@@ -14,4 +14,13 @@ import io.mq.core.command.LeaseCommand.Lease;
  * @param behind the offset that it is blocked by
  * @param content where its record is
  */
-public record Item(long offset, Status status, int attempts, long appendedAt, long time, Optional<Lease> lease, OptionalLong behind, Place content, Notes notes) {}
+public record Item(
+        long offset,
+        Status status,
+        int attempts,
+        long appendedAt,
+        long time,
+        Optional<Lease> lease,
+        OptionalLong behind,
+        Place content,
+        Notes notes) {}

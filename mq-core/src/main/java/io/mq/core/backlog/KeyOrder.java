@@ -1,7 +1,7 @@
 package io.mq.core.backlog;
 
-import java.util.Map;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -9,108 +9,163 @@ import java.util.stream.Stream;
  * other is leased. Dead slots have left their key.
  */
 final class KeyOrder {
-private static final int KEY_HEAP_BYTES = 88;
-private static final int MEMBER_HEAP_BYTES = 240;
+    private static final int KEY_HEAP_BYTES = 88;
+    private static final int MEMBER_HEAP_BYTES = 240;
 
-private final Slots slots;
-private final Map<Long, Line> byKey = new HashMap<>();
-private final Map<Long, Integer> heldByMember = new HashMap<>();
+    private final Slots slots;
+    private final Map<Long, Line> byKey = new HashMap<>();
+    private final Map<Long, Integer> heldByMember = new HashMap<>();
 
-/** The slots of one key, linked by ascending offset. */
-private static final class Line { Slot first; Slot last; int leased; }
+    /** The slots of one key, linked by ascending offset. */
+    private static final class Line {
+        Slot first;
+        Slot last;
+        int leased;
+    }
 
-/** @param slots may have some already, from a checkpoint */
-KeyOrder(Slots slots) {
-this.slots = slots;
-slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> { link(slot); countLease(slot, 1); });
-}
+    /** @param slots may have some already, from a checkpoint */
+    KeyOrder(Slots slots) {
+        this.slots = slots;
+        slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {
+            link(slot);
+            countLease(slot, 1);
+        });
+    }
 
-void add(Slot slot) { slots.add(slot); link(slot); queueUp(slot); }
+    void add(Slot slot) {
+        slots.add(slot);
+        link(slot);
+        queueUp(slot);
+    }
 
-void lease(Slot slot, Slot.Hold hold, long until) {
-slot.hold = hold;
-slots.change(slot, Status.LEASED, until, slot.notes);
-countLease(slot, 1);
-}
+    void lease(Slot slot, Slot.Hold hold, long until) {
+        slot.hold = hold;
+        slots.change(slot, Status.LEASED, until, slot.notes);
+        countLease(slot, 1);
+    }
 
-/** Makes it ready, or has it wait for its turn. */
-void queueUp(Slot slot) { move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0); }
+    /** Makes it ready, or has it wait for its turn. */
+    void queueUp(Slot slot) {
+        move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0);
+    }
 
-/** Where that ends a lease, it ends those of the key's later messages too, without an attempt. */
-void move(Slot slot, Status status, long time) {
-if (slot.status == Status.LEASED) { countLease(slot, -1); takeBackAfter(slot); }
-if (status.isDead()) { unlink(slot); } else if (slot.status.isDead()) { link(slot); }
-slots.change(slot, status, time, slot.notes);
-unblock(slot.key);
-}
+    /** Where that ends a lease, it ends those of the key's later messages too, without an attempt. */
+    void move(Slot slot, Status status, long time) {
+        if (slot.status == Status.LEASED) {
+            countLease(slot, -1);
+            takeBackAfter(slot);
+        }
+        if (status.isDead()) {
+            unlink(slot);
+        } else if (slot.status.isDead()) {
+            link(slot);
+        }
+        slots.change(slot, status, time, slot.notes);
+        unblock(slot.key);
+    }
 
-void remove(Slot slot) {
-countLease(slot, -1);
-if (!slot.status.isDead()) { unlink(slot); }
-slots.remove(slot);
-unblock(slot.key);
-}
+    void remove(Slot slot) {
+        countLease(slot, -1);
+        if (!slot.status.isDead()) {
+            unlink(slot);
+        }
+        slots.remove(slot);
+        unblock(slot.key);
+    }
 
-private void takeBackAfter(Slot failed) {
-Line line = byKey.get(failed.key);
-for (Slot later = failed.nextOfKey; later != null && line.leased > 0; later = later.nextOfKey) {
-if (later.status == Status.LEASED) {
-countLease(later, -1);
-later.hold = null;
-slots.change(later, Status.BLOCKED, 0, later.notes);
-}
-}
-}
+    private void takeBackAfter(Slot failed) {
+        Line line = byKey.get(failed.key);
+        for (Slot later = failed.nextOfKey; later != null && line.leased > 0; later = later.nextOfKey) {
+            if (later.status == Status.LEASED) {
+                countLease(later, -1);
+                later.hold = null;
+                slots.change(later, Status.BLOCKED, 0, later.notes);
+            }
+        }
+    }
 
-private void unblock(long key) {
-Line line = byKey.get(key);
-if (line != null && line.leased == 0 && line.first.status == Status.BLOCKED) { slots.change(line.first, Status.READY, 0, line.first.notes); }
-}
+    private void unblock(long key) {
+        Line line = byKey.get(key);
+        if (line != null && line.leased == 0 && line.first.status == Status.BLOCKED) {
+            slots.change(line.first, Status.READY, 0, line.first.notes);
+        }
+    }
 
-private void countLease(Slot slot, int sign) {
-if (slot.status != Status.LEASED) { return; }
-heldByMember.merge(slot.hold.lease().memberId(), sign, (held, more) -> held + more == 0 ? null : held + more);
-if (slot.key != Slot.NO_KEY) { byKey.get(slot.key).leased += sign; }
-}
+    private void countLease(Slot slot, int sign) {
+        if (slot.status != Status.LEASED) {
+            return;
+        }
+        heldByMember.merge(slot.hold.lease().memberId(), sign, (held, more) -> held + more == 0 ? null : held + more);
+        if (slot.key != Slot.NO_KEY) {
+            byKey.get(slot.key).leased += sign;
+        }
+    }
 
-private void link(Slot slot) {
-if (slot.key == Slot.NO_KEY) { return; }
-Line line = byKey.computeIfAbsent(slot.key, key -> new Line());
-Slot before = before(line, slot);
-Slot after = before == null ? line.first : before.nextOfKey;
-connect(line, before, slot);
-connect(line, slot, after);
-if (after != null && after.status == Status.READY) { slots.change(after, Status.BLOCKED, 0, after.notes); }
-}
+    private void link(Slot slot) {
+        if (slot.key == Slot.NO_KEY) {
+            return;
+        }
+        Line line = byKey.computeIfAbsent(slot.key, key -> new Line());
+        Slot before = before(line, slot);
+        Slot after = before == null ? line.first : before.nextOfKey;
+        connect(line, before, slot);
+        connect(line, slot, after);
+        if (after != null && after.status == Status.READY) {
+            slots.change(after, Status.BLOCKED, 0, after.notes);
+        }
+    }
 
-private void unlink(Slot slot) {
-if (slot.key == Slot.NO_KEY) { return; }
-Line line = byKey.get(slot.key);
-connect(line, before(line, slot), slot.nextOfKey);
-slot.nextOfKey = null;
-if (line.first == null) { byKey.remove(slot.key); }
-}
+    private void unlink(Slot slot) {
+        if (slot.key == Slot.NO_KEY) {
+            return;
+        }
+        Line line = byKey.get(slot.key);
+        connect(line, before(line, slot), slot.nextOfKey);
+        slot.nextOfKey = null;
+        if (line.first == null) {
+            byKey.remove(slot.key);
+        }
+    }
 
-/** Null stands for either end of the line. */
-private static void connect(Line line, Slot before, Slot after) {
-if (before == null) { line.first = after; } else { before.nextOfKey = after; }
-if (after == null) { line.last = before; }
-}
+    /** Null stands for either end of the line. */
+    private static void connect(Line line, Slot before, Slot after) {
+        if (before == null) {
+            line.first = after;
+        } else {
+            before.nextOfKey = after;
+        }
+        if (after == null) {
+            line.last = before;
+        }
+    }
 
-private static Slot before(Line line, Slot slot) {
-if (line.last == null || line.last.offset < slot.offset) { return line.last; }
-Slot before = null;
-for (Slot each = line.first; each.offset < slot.offset; each = each.nextOfKey) { before = each; }
-return before;
-}
+    private static Slot before(Line line, Slot slot) {
+        if (line.last == null || line.last.offset < slot.offset) {
+            return line.last;
+        }
+        Slot before = null;
+        for (Slot each = line.first; each.offset < slot.offset; each = each.nextOfKey) {
+            before = each;
+        }
+        return before;
+    }
 
-/** What a blocked slot waits for: the oldest of its key or, where a redrive has made it the oldest, one that is leased. */
-Slot blocker(Slot blocked) {
-Slot first = byKey.get(blocked.key).first;
-return first != blocked ? first : Stream.iterate(first, slot -> slot.nextOfKey).filter(slot -> slot.status == Status.LEASED).findFirst().orElseThrow();
-}
+    /** What a blocked slot waits for: the oldest of its key or, where a redrive has made it the oldest, one that is leased. */
+    Slot blocker(Slot blocked) {
+        Slot first = byKey.get(blocked.key).first;
+        return first != blocked
+                ? first
+                : Stream.iterate(first, slot -> slot.nextOfKey)
+                        .filter(slot -> slot.status == Status.LEASED)
+                        .findFirst()
+                        .orElseThrow();
+    }
 
-int heldBy(long memberId) { return heldByMember.getOrDefault(memberId, 0); }
+    int heldBy(long memberId) {
+        return heldByMember.getOrDefault(memberId, 0);
+    }
 
-long heapBytes() { return (long) byKey.size() * KEY_HEAP_BYTES + (long) heldByMember.size() * MEMBER_HEAP_BYTES; }
+    long heapBytes() {
+        return (long) byKey.size() * KEY_HEAP_BYTES + (long) heldByMember.size() * MEMBER_HEAP_BYTES;
+    }
 }

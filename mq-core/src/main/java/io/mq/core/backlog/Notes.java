@@ -1,10 +1,10 @@
 package io.mq.core.backlog;
 
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
+import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
 import java.util.Optional;
-import io.mq.core.message.Expiry;
-import io.mq.core.message.Place;
 
 /**
  * What only some messages of a queue have.
@@ -13,30 +13,64 @@ import io.mq.core.message.Place;
  * @param copy what is delivered in the place of its own record
  * @param isSelected whether a redrive has yet to come to it
  */
-public record Notes(long expiresAt, Optional<Cause> cause, String reason, Optional<Place> deadLetter, Optional<Place> copy, boolean isEdited, boolean isSelected) {
-static final Notes NONE = expiring(Expiry.NEVER);
+public record Notes(
+        long expiresAt,
+        Optional<Cause> cause,
+        String reason,
+        Optional<Place> deadLetter,
+        Optional<Place> copy,
+        boolean isEdited,
+        boolean isSelected) {
+    static final Notes NONE = expiring(Expiry.NEVER);
 
-static Notes expiring(long at) { return new Notes(at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, false); }
+    static Notes expiring(long at) {
+        return new Notes(at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, false);
+    }
 
-Notes failed(Optional<Cause> newCause, String newReason) { return new Notes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, isSelected); }
+    Notes failed(Optional<Cause> newCause, String newReason) {
+        return new Notes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, isSelected);
+    }
 
-/** The dead letter has the reason from here on. */
-Notes buried(Place place) { return new Notes(expiresAt, cause, "", Optional.of(place), Optional.empty(), false, isSelected); }
+    /** The dead letter has the reason from here on. */
+    Notes buried(Place place) {
+        return new Notes(expiresAt, cause, "", Optional.of(place), Optional.empty(), false, isSelected);
+    }
 
-Notes copied(Optional<Place> place, boolean differs) { return new Notes(expiresAt, cause, reason, deadLetter, place, isEdited || differs, isSelected); }
+    Notes copied(Optional<Place> place, boolean differs) {
+        return new Notes(expiresAt, cause, reason, deadLetter, place, isEdited || differs, isSelected);
+    }
 
-Notes selected(boolean is) { return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, is); }
+    Notes selected(boolean is) {
+        return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, is);
+    }
 
-/** Retention may have taken its own record by now, and whoever brings it back wants it though its time to live is over. */
-Notes revived() { return new Notes(Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, false); }
+    /** Retention may have taken its own record by now, and whoever brings it back wants it though its time to live is over. */
+    Notes revived() {
+        return new Notes(Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, false);
+    }
 
-int heapBytes() { return this == NONE ? 0 : 160 + 2 * reason.length(); }
+    int heapBytes() {
+        return this == NONE ? 0 : 160 + 2 * reason.length();
+    }
 
-void pack(Packer out) {
-out.add(expiresAt).addOptional(cause, out::add).add(reason).addOptional(deadLetter, out::add).addOptional(copy, out::add).add(isEdited).add(isSelected);
-}
+    void pack(Packer out) {
+        out.add(expiresAt)
+                .addOptional(cause, out::add)
+                .add(reason)
+                .addOptional(deadLetter, out::add)
+                .addOptional(copy, out::add)
+                .add(isEdited)
+                .add(isSelected);
+    }
 
-static Notes unpack(Unpacker in) {
-return new Notes(in.nextLong(), in.nextOptional(() -> in.nextOf(Cause.values())), in.nextText(), in.nextOptional(in::nextPlace), in.nextOptional(in::nextPlace), in.nextFlag(), in.nextFlag());
-}
+    static Notes unpack(Unpacker in) {
+        return new Notes(
+                in.nextLong(),
+                in.nextOptional(() -> in.nextOf(Cause.values())),
+                in.nextText(),
+                in.nextOptional(in::nextPlace),
+                in.nextOptional(in::nextPlace),
+                in.nextFlag(),
+                in.nextFlag());
+    }
 }

@@ -1,48 +1,58 @@
 package io.mq.core.backlog;
 
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.util.List;
-import io.mq.core.message.RetryPolicy;
 import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.message.RetryPolicy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /** Chooses what one member is leased: the oldest that are ready, as long as each fits with the others. */
 final class Pick {
-private final Want want;
-private final RetryPolicy retries;
-private final List<Slot> picked = new ArrayList<>();
-private int room;
-private long bytes;
+    private final Want want;
+    private final RetryPolicy retries;
+    private final List<Slot> picked = new ArrayList<>();
+    private int room;
+    private long bytes;
 
-private Pick(Want want, RetryPolicy retries, int allowance) {
-this.want = want; this.retries = retries; this.room = Math.min(want.messagesMax(), allowance);
-}
+    private Pick(Want want, RetryPolicy retries, int allowance) {
+        this.want = want;
+        this.retries = retries;
+        this.room = Math.min(want.messagesMax(), allowance);
+    }
 
-static List<Slot> from(Slots slots, Want want, RetryPolicy retries, int allowance) {
-Pick pick = new Pick(want, retries, allowance);
-Slot ready = slots.first(Status.READY);
-while (ready != null && pick.tryAdd(ready)) { ready = slots.next(Status.READY, ready.offset + 1); }
-if (want.takesKeyRuns()) { pick.addSuccessors(); }
-return pick.picked;
-}
+    static List<Slot> from(Slots slots, Want want, RetryPolicy retries, int allowance) {
+        Pick pick = new Pick(want, retries, allowance);
+        Slot ready = slots.first(Status.READY);
+        while (ready != null && pick.tryAdd(ready)) {
+            ready = slots.next(Status.READY, ready.offset + 1);
+        }
+        if (want.takesKeyRuns()) {
+            pick.addSuccessors();
+        }
+        return pick.picked;
+    }
 
-/** One more of each key in turn, so that no key takes the room of the others. */
-private void addSuccessors() {
-for (int i = 0; i < picked.size(); i++) {
-Slot next = picked.get(i).nextOfKey;
-if (next != null && next.status == Status.BLOCKED) { tryAdd(next); }
-}
-picked.sort(Comparator.comparingLong(slot -> slot.offset));
-}
+    /** One more of each key in turn, so that no key takes the room of the others. */
+    private void addSuccessors() {
+        for (int i = 0; i < picked.size(); i++) {
+            Slot next = picked.get(i).nextOfKey;
+            if (next != null && next.status == Status.BLOCKED) {
+                tryAdd(next);
+            }
+        }
+        picked.sort(Comparator.comparingLong(slot -> slot.offset));
+    }
 
-private boolean tryAdd(Slot slot) {
-boolean isFirst = picked.isEmpty() && want.isNewBatch();
-boolean isAlone = slot.isAtLastRetry(retries);
-int roomWithIt = Math.min(room, slot.heldMax(retries) - want.held());
-if (picked.size() >= roomWithIt || (!isFirst && (isAlone || bytes + slot.bytes > want.bytesMax()))) { return false; }
-picked.add(slot);
-bytes += slot.bytes;
-room = isAlone ? 1 : roomWithIt;
-return true;
-}
+    private boolean tryAdd(Slot slot) {
+        boolean isFirst = picked.isEmpty() && want.isNewBatch();
+        boolean isAlone = slot.isAtLastRetry(retries);
+        int roomWithIt = Math.min(room, slot.heldMax(retries) - want.held());
+        if (picked.size() >= roomWithIt || (!isFirst && (isAlone || bytes + slot.bytes > want.bytesMax()))) {
+            return false;
+        }
+        picked.add(slot);
+        bytes += slot.bytes;
+        room = isAlone ? 1 : roomWithIt;
+        return true;
+    }
 }

@@ -1,181 +1,221 @@
 package io.mq.core.backlog;
 
-import io.mq.core.message.Packer;
-import java.util.Map;
-import java.util.Optional;
-import java.util.HashSet;
-import java.util.TreeMap;
-import io.mq.core.message.Unpacker;
-import java.util.ArrayList;
-import java.util.Objects;
-import java.util.List;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.stream.Stream;
 import io.mq.core.message.Expiry;
-import java.util.Set;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The slots of a queue by offset, in pages. A checkpoint writes the pages that have changed, and a search by status or time passes
  * over those that have nothing for it, so that no index needs an object for each message.
  */
 final class Slots {
-private static final int PAGE_OFFSETS = 1024;
-private static final int PAGE_HEAP_BYTES = 220;
-private static final int STATUSES = Status.values().length;
-private static final Slot BEFORE_FIRST = new Slot(0, Slot.NO_KEY, 0, 0);
+    private static final int PAGE_OFFSETS = 1024;
+    private static final int PAGE_HEAP_BYTES = 220;
+    private static final int STATUSES = Status.values().length;
+    private static final Slot BEFORE_FIRST = new Slot(0, Slot.NO_KEY, 0, 0);
 
-private final NavigableMap<Long, Page> pages = new TreeMap<>();
-private final Set<Long> changed = new HashSet<>();
-private final int[] counts = new int[STATUSES];
+    private final NavigableMap<Long, Page> pages = new TreeMap<>();
+    private final Set<Long> changed = new HashSet<>();
+    private final int[] counts = new int[STATUSES];
 
-/** By status: no slot below this offset has it. */
-private final long[] floors = new long[STATUSES];
+    /** By status: no slot below this offset has it. */
+    private final long[] floors = new long[STATUSES];
 
-/** No slot is due before. */
-private long nextDue = Expiry.NEVER;
+    /** No slot is due before. */
+    private long nextDue = Expiry.NEVER;
 
-private long slotBytes;
-private long reasonChars;
+    private long slotBytes;
+    private long reasonChars;
 
-private static final class Page {
-final ArrayList<Slot> slots = new ArrayList<>();
-final int[] counts = new int[STATUSES];
-long nextDue = Expiry.NEVER;
+    private static final class Page {
+        final ArrayList<Slot> slots = new ArrayList<>();
+        final int[] counts = new int[STATUSES];
+        long nextDue = Expiry.NEVER;
 
-/** Of the first slot at or after an offset. */
-int indexOf(long offset) {
-int low = 0;
-for (int high = slots.size(); low < high; ) {
-int middle = (low + high) >>> 1;
-if (slots.get(middle).offset < offset) { low = middle + 1; } else { high = middle; }
-}
-return low;
-}
+        /** Of the first slot at or after an offset. */
+        int indexOf(long offset) {
+            int low = 0;
+            for (int high = slots.size(); low < high; ) {
+                int middle = (low + high) >>> 1;
+                if (slots.get(middle).offset < offset) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
+        }
 
-void pack(Packer out) {
-out.add(slots.size());
-Slot before = BEFORE_FIRST;
-for (Slot slot : slots) { slot.pack(out, before); before = slot; }
-}
-}
+        void pack(Packer out) {
+            out.add(slots.size());
+            Slot before = BEFORE_FIRST;
+            for (Slot slot : slots) {
+                slot.pack(out, before);
+                before = slot;
+            }
+        }
+    }
 
-void add(Slot slot) {
-Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, number -> new Page());
-page.slots.add(page.indexOf(slot.offset), slot);
-enter(page, slot);
-}
+    void add(Slot slot) {
+        Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, number -> new Page());
+        page.slots.add(page.indexOf(slot.offset), slot);
+        enter(page, slot);
+    }
 
-void remove(Slot slot) {
-Page page = pageOf(slot.offset);
-page.slots.remove(page.indexOf(slot.offset));
-count(page, slot, -1);
-if (page.slots.isEmpty()) { pages.remove(slot.offset / PAGE_OFFSETS); }
-}
+    void remove(Slot slot) {
+        Page page = pageOf(slot.offset);
+        page.slots.remove(page.indexOf(slot.offset));
+        count(page, slot, -1);
+        if (page.slots.isEmpty()) {
+            pages.remove(slot.offset / PAGE_OFFSETS);
+        }
+    }
 
-void change(Slot slot, Status status, long time, Notes notes) {
-Page page = pageOf(slot.offset);
-count(page, slot, -1);
-slot.status = status;
-slot.time = time;
-slot.notes = notes.equals(Notes.NONE) ? Notes.NONE : notes;
-enter(page, slot);
-}
+    void change(Slot slot, Status status, long time, Notes notes) {
+        Page page = pageOf(slot.offset);
+        count(page, slot, -1);
+        slot.status = status;
+        slot.time = time;
+        slot.notes = notes.equals(Notes.NONE) ? Notes.NONE : notes;
+        enter(page, slot);
+    }
 
-void note(Slot slot, Notes notes) { change(slot, slot.status, slot.time, notes); }
+    void note(Slot slot, Notes notes) {
+        change(slot, slot.status, slot.time, notes);
+    }
 
-private void enter(Page page, Slot slot) {
-count(page, slot, 1);
-floors[slot.status.ordinal()] = Math.min(floors[slot.status.ordinal()], slot.offset);
-page.nextDue = Math.min(page.nextDue, slot.dueAt());
-nextDue = Math.min(nextDue, page.nextDue);
-}
+    private void enter(Page page, Slot slot) {
+        count(page, slot, 1);
+        floors[slot.status.ordinal()] = Math.min(floors[slot.status.ordinal()], slot.offset);
+        page.nextDue = Math.min(page.nextDue, slot.dueAt());
+        nextDue = Math.min(nextDue, page.nextDue);
+    }
 
-private void count(Page page, Slot slot, int sign) {
-page.counts[slot.status.ordinal()] += sign;
-counts[slot.status.ordinal()] += sign;
-slotBytes += (long) sign * (Slot.HEAP_BYTES + slot.notes.heapBytes());
-reasonChars += (long) sign * slot.notes.reason().length();
-changed.add(slot.offset / PAGE_OFFSETS);
-}
+    private void count(Page page, Slot slot, int sign) {
+        page.counts[slot.status.ordinal()] += sign;
+        counts[slot.status.ordinal()] += sign;
+        slotBytes += (long) sign * (Slot.HEAP_BYTES + slot.notes.heapBytes());
+        reasonChars += (long) sign * slot.notes.reason().length();
+        changed.add(slot.offset / PAGE_OFFSETS);
+    }
 
-private Page pageOf(long offset) { return pages.get(offset / PAGE_OFFSETS); }
+    private Page pageOf(long offset) {
+        return pages.get(offset / PAGE_OFFSETS);
+    }
 
-/** Null where there is none. */
-Slot find(long offset) {
-Page page = pageOf(offset);
-if (page == null) { return null; }
-int index = page.indexOf(offset);
-return index < page.slots.size() && page.slots.get(index).offset == offset ? page.slots.get(index) : null;
-}
+    /** Null where there is none. */
+    Slot find(long offset) {
+        Page page = pageOf(offset);
+        if (page == null) {
+            return null;
+        }
+        int index = page.indexOf(offset);
+        return index < page.slots.size() && page.slots.get(index).offset == offset ? page.slots.get(index) : null;
+    }
 
-/** Null where none has this status. */
-Slot first(Status status) {
-Slot first = count(status) == 0 ? null : next(status, 0);
-floors[status.ordinal()] = first == null ? Long.MAX_VALUE : first.offset;
-return first;
-}
+    /** Null where none has this status. */
+    Slot first(Status status) {
+        Slot first = count(status) == 0 ? null : next(status, 0);
+        floors[status.ordinal()] = first == null ? Long.MAX_VALUE : first.offset;
+        return first;
+    }
 
-/** The first of a status at or after an offset; null where there is none. */
-Slot next(Status status, long offset) {
-long from = Math.max(offset, floors[status.ordinal()]);
-for (Page page : pages.tailMap(from / PAGE_OFFSETS).values()) {
-if (page.counts[status.ordinal()] == 0) { continue; }
-for (int i = page.indexOf(from); i < page.slots.size(); i++) {
-if (page.slots.get(i).status == status) { return page.slots.get(i); }
-}
-}
-return null;
-}
+    /** The first of a status at or after an offset; null where there is none. */
+    Slot next(Status status, long offset) {
+        long from = Math.max(offset, floors[status.ordinal()]);
+        for (Page page : pages.tailMap(from / PAGE_OFFSETS).values()) {
+            if (page.counts[status.ordinal()] == 0) {
+                continue;
+            }
+            for (int i = page.indexOf(from); i < page.slots.size(); i++) {
+                if (page.slots.get(i).status == status) {
+                    return page.slots.get(i);
+                }
+            }
+        }
+        return null;
+    }
 
-Stream<Slot> from(Status status, long offset) { return Stream.iterate(next(status, offset), Objects::nonNull, slot -> next(status, slot.offset + 1)); }
+    Stream<Slot> from(Status status, long offset) {
+        return Stream.iterate(next(status, offset), Objects::nonNull, slot -> next(status, slot.offset + 1));
+    }
 
-Stream<Slot> all() { return pages.values().stream().flatMap(page -> page.slots.stream()); }
+    Stream<Slot> all() {
+        return pages.values().stream().flatMap(page -> page.slots.stream());
+    }
 
-boolean mayBeDue(long now) { return nextDue <= now; }
+    boolean mayBeDue(long now) {
+        return nextDue <= now;
+    }
 
-/** Those that are due, by offset. The caller has to change or remove each, or it is not found again. */
-List<Slot> takeDue(long now) {
-List<Slot> due = new ArrayList<>();
-nextDue = Expiry.NEVER;
-for (Page page : pages.values()) {
-if (page.nextDue <= now) {
-page.nextDue = Expiry.NEVER;
-for (Slot slot : page.slots) {
-if (slot.dueAt() <= now) { due.add(slot); } else { page.nextDue = Math.min(page.nextDue, slot.dueAt()); }
-}
-}
-nextDue = Math.min(nextDue, page.nextDue);
-}
-return due;
-}
+    /** Those that are due, by offset. The caller has to change or remove each, or it is not found again. */
+    List<Slot> takeDue(long now) {
+        List<Slot> due = new ArrayList<>();
+        nextDue = Expiry.NEVER;
+        for (Page page : pages.values()) {
+            if (page.nextDue <= now) {
+                page.nextDue = Expiry.NEVER;
+                for (Slot slot : page.slots) {
+                    if (slot.dueAt() <= now) {
+                        due.add(slot);
+                    } else {
+                        page.nextDue = Math.min(page.nextDue, slot.dueAt());
+                    }
+                }
+            }
+            nextDue = Math.min(nextDue, page.nextDue);
+        }
+        return due;
+    }
 
-int count(Status status) { return counts[status.ordinal()]; }
+    int count(Status status) {
+        return counts[status.ordinal()];
+    }
 
-long heapBytes() { return slotBytes + (long) pages.size() * PAGE_HEAP_BYTES; }
+    long heapBytes() {
+        return slotBytes + (long) pages.size() * PAGE_HEAP_BYTES;
+    }
 
-long reasonChars() { return reasonChars; }
+    long reasonChars() {
+        return reasonChars;
+    }
 
-/** The pages that have changed since the last call, by number; empty for one that is gone. */
-Map<Long, Optional<ByteBuffer>> takeChanges() {
-Map<Long, Optional<ByteBuffer>> taken = new HashMap<>();
-for (long number : changed) {
-Optional<Page> page = Optional.ofNullable(pages.get(number));
-page.ifPresent(thinned -> thinned.slots.trimToSize());
-taken.put(number, page.map(present -> Packer.pack(present::pack)));
-}
-changed.clear();
-return taken;
-}
+    /** The pages that have changed since the last call, by number; empty for one that is gone. */
+    Map<Long, Optional<ByteBuffer>> takeChanges() {
+        Map<Long, Optional<ByteBuffer>> taken = new HashMap<>();
+        for (long number : changed) {
+            Optional<Page> page = Optional.ofNullable(pages.get(number));
+            page.ifPresent(thinned -> thinned.slots.trimToSize());
+            taken.put(number, page.map(present -> Packer.pack(present::pack)));
+        }
+        changed.clear();
+        return taken;
+    }
 
-/** All that a checkpoint may have. */
-Stream<Long> pageNumbers() { return Stream.concat(pages.keySet().stream(), changed.stream()); }
+    /** All that a checkpoint may have. */
+    Stream<Long> pageNumbers() {
+        return Stream.concat(pages.keySet().stream(), changed.stream());
+    }
 
-void load(ByteBuffer page) {
-Unpacker in = new Unpacker(page.duplicate());
-Slot slot = BEFORE_FIRST;
-for (int rest = in.nextInt(); rest > 0; rest--) { slot = Slot.unpack(in, slot); add(slot); }
-changed.clear();
-}
+    void load(ByteBuffer page) {
+        Unpacker in = new Unpacker(page.duplicate());
+        Slot slot = BEFORE_FIRST;
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            slot = Slot.unpack(in, slot);
+            add(slot);
+        }
+        changed.clear();
+    }
 }

@@ -1,137 +1,172 @@
 package io.mq.core.backlog;
 
-import java.time.Duration;
 import io.mq.core.command.LeaseCommand;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
-import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
-import io.mq.core.command.SettleCommand.Verdict;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.RetryPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** What leases, verdicts and time do to the messages of a queue. */
 final class Transitions {
-/** Consumers' reasons are dropped while a queue has so many characters of them: nothing else bounds their heap. */
-private static final int REASON_CHARS_MAX = 1 << 20;
+    /** Consumers' reasons are dropped while a queue has so many characters of them: nothing else bounds their heap. */
+    private static final int REASON_CHARS_MAX = 1 << 20;
 
-private final Slots slots;
-private final KeyOrder order;
-private final Brake brake;
-private final History history;
-private final RedriveJob job;
+    private final Slots slots;
+    private final KeyOrder order;
+    private final Brake brake;
+    private final History history;
+    private final RedriveJob job;
 
-Transitions(Slots slots, KeyOrder order, Brake brake, History history, RedriveJob job) {
-this.slots = slots; this.order = order; this.brake = brake; this.history = history; this.job = job;
-}
+    Transitions(Slots slots, KeyOrder order, Brake brake, History history, RedriveJob job) {
+        this.slots = slots;
+        this.order = order;
+        this.brake = brake;
+        this.history = history;
+        this.job = job;
+    }
 
-List<Granted> grant(Want want, LeaseCommand command) {
-RetryPolicy retries = command.retries();
-List<Slot> picked = Pick.from(slots, want, retries, brake.allowance(retries, command.now()));
-Slot.Hold hold = new Slot.Hold(want.lease(), want.held() + picked.size());
-List<Granted> granted = new ArrayList<>(picked.size());
-for (Slot slot : picked) {
-granted.add(new Granted(slot.offset, slot.content(command.queue().partition()), slot.bytes, slot.appendedAt, slot.attempts + 1, slot.heldMax(retries), slot.isAtLastRetry(retries)));
-order.lease(slot, hold, command.now() + want.lease().millis());
-brake.leased(retries, command.now());
-}
-return granted;
-}
+    List<Granted> grant(Want want, LeaseCommand command) {
+        RetryPolicy retries = command.retries();
+        List<Slot> picked = Pick.from(slots, want, retries, brake.allowance(retries, command.now()));
+        Slot.Hold hold = new Slot.Hold(want.lease(), want.held() + picked.size());
+        List<Granted> granted = new ArrayList<>(picked.size());
+        for (Slot slot : picked) {
+            granted.add(new Granted(
+                    slot.offset,
+                    slot.content(command.queue().partition()),
+                    slot.bytes,
+                    slot.appendedAt,
+                    slot.attempts + 1,
+                    slot.heldMax(retries),
+                    slot.isAtLastRetry(retries)));
+            order.lease(slot, hold, command.now() + want.lease().millis());
+            brake.leased(retries, command.now());
+        }
+        return granted;
+    }
 
-void passTime(long now, RetryPolicy retries) {
-job.take(now).forEach(this::revive);
-while (slots.mayBeDue(now)) {
-for (Slot slot : slots.takeDue(now)) {
-// An earlier message of its key may have taken its lease along.
-if (slot.dueAt() <= now) { timeOut(slot, now, retries); }
-}
-}
-}
+    void passTime(long now, RetryPolicy retries) {
+        job.take(now).forEach(this::revive);
+        while (slots.mayBeDue(now)) {
+            for (Slot slot : slots.takeDue(now)) {
+                // An earlier message of its key may have taken its lease along.
+                if (slot.dueAt() <= now) {
+                    timeOut(slot, now, retries);
+                }
+            }
+        }
+    }
 
-private void timeOut(Slot slot, long now, RetryPolicy retries) {
-if (slot.status != Status.LEASED && slot.notes.expiresAt() <= now) { end(slot, DeliveryState.EXPIRED); }
-else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) { giveUp(slot, Cause.LEASE_EXPIRED, slot.notes.reason(), now, retries); }
-else { order.queueUp(slot); }
-}
+    private void timeOut(Slot slot, long now, RetryPolicy retries) {
+        if (slot.status != Status.LEASED && slot.notes.expiresAt() <= now) {
+            end(slot, DeliveryState.EXPIRED);
+        } else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) {
+            giveUp(slot, Cause.LEASE_EXPIRED, slot.notes.reason(), now, retries);
+        } else {
+            order.queueUp(slot);
+        }
+    }
 
-Optional<DeliveryState> settle(Verdict verdict, long now, RetryPolicy retries) {
-Slot slot = slots.find(verdict.offset());
-return slot != null && applies(verdict, slot) ? Optional.of(apply(verdict, slot, now, retries)) : Optional.empty();
-}
+    Optional<DeliveryState> settle(Verdict verdict, long now, RetryPolicy retries) {
+        Slot slot = slots.find(verdict.offset());
+        return slot != null && applies(verdict, slot)
+                ? Optional.of(apply(verdict, slot, now, retries))
+                : Optional.empty();
+    }
 
-/** Work that was done late is not done again: an expired lease acks until the message is leased anew. */
-private static boolean applies(Verdict verdict, Slot slot) {
-boolean isNewest = slot.hold != null && slot.hold.lease().id() == verdict.leaseId();
-return switch (verdict.verb()) {
-case ACK -> isNewest;
-case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
-case COMMIT -> slot.hold != null;
-case FREE -> slot.status == Status.PARKED || slot.status == Status.DELAYED;
-case SKIP -> slot.status != Status.LEASED;
-};
-}
+    /** Work that was done late is not done again: an expired lease acks until the message is leased anew. */
+    private static boolean applies(Verdict verdict, Slot slot) {
+        boolean isNewest = slot.hold != null && slot.hold.lease().id() == verdict.leaseId();
+        return switch (verdict.verb()) {
+            case ACK -> isNewest;
+            case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
+            case COMMIT -> slot.hold != null;
+            case FREE -> slot.status == Status.PARKED || slot.status == Status.DELAYED;
+            case SKIP -> slot.status != Status.LEASED;
+        };
+    }
 
-private DeliveryState apply(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
-return switch (verdict.verb()) {
-case ACK, COMMIT -> { brake.succeeded(slot, retries); yield end(slot, DeliveryState.DONE); }
-case RELEASE -> release(slot);
-case NACK -> nack(verdict, slot, now, retries);
-case REJECT -> { slot.attempts++; yield giveUp(slot, Cause.REJECTED, verdict.reason(), now, retries); }
-case RENEW -> {
-slots.change(slot, Status.LEASED, now + verdict.delay().map(Duration::toMillis).orElse(slot.hold.lease().millis()), slot.notes);
-yield DeliveryState.LEASED;
-}
-case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), verdict.reason());
-case FILTER -> end(slot, DeliveryState.FILTERED);
-case MISS -> end(slot, DeliveryState.REMOVED);
-case FREE -> slot.notes.cause().isPresent() ? revive(slot) : release(slot);
-case SKIP -> end(slot, DeliveryState.SKIPPED);
-};
-}
+    private DeliveryState apply(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
+        return switch (verdict.verb()) {
+            case ACK, COMMIT -> {
+                brake.succeeded(slot, retries);
+                yield end(slot, DeliveryState.DONE);
+            }
+            case RELEASE -> release(slot);
+            case NACK -> nack(verdict, slot, now, retries);
+            case REJECT -> {
+                slot.attempts++;
+                yield giveUp(slot, Cause.REJECTED, verdict.reason(), now, retries);
+            }
+            case RENEW -> {
+                slots.change(
+                        slot,
+                        Status.LEASED,
+                        now
+                                + verdict.delay()
+                                        .map(Duration::toMillis)
+                                        .orElse(slot.hold.lease().millis()),
+                        slot.notes);
+                yield DeliveryState.LEASED;
+            }
+            case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), verdict.reason());
+            case FILTER -> end(slot, DeliveryState.FILTERED);
+            case MISS -> end(slot, DeliveryState.REMOVED);
+            case FREE -> slot.notes.cause().isPresent() ? revive(slot) : release(slot);
+            case SKIP -> end(slot, DeliveryState.SKIPPED);
+        };
+    }
 
-private DeliveryState nack(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
-if (++slot.attempts >= retries.maxAttempts()) { return giveUp(slot, Cause.ATTEMPTS_EXHAUSTED, verdict.reason(), now, retries); }
-long dice = verdict.leaseId() + slot.offset * 7919;
-long delay = verdict.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, dice));
-setAside(slot, Status.DELAYED, now + delay, Optional.empty(), verdict.reason());
-return delay == 0 ? release(slot) : DeliveryState.DELAYED;
-}
+    private DeliveryState nack(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
+        if (++slot.attempts >= retries.maxAttempts()) {
+            return giveUp(slot, Cause.ATTEMPTS_EXHAUSTED, verdict.reason(), now, retries);
+        }
+        long dice = verdict.leaseId() + slot.offset * 7919;
+        long delay =
+                verdict.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, dice));
+        setAside(slot, Status.DELAYED, now + delay, Optional.empty(), verdict.reason());
+        return delay == 0 ? release(slot) : DeliveryState.DELAYED;
+    }
 
-private DeliveryState giveUp(Slot slot, Cause cause, String reason, long now, RetryPolicy retries) {
-brake.failed(slot);
-boolean parks = cause != Cause.REJECTED && retries.afterLastAttempt() == RetryPolicy.AfterLastAttempt.PARK_KEY;
-return setAside(slot, parks ? Status.PARKED : Status.UNBURIED, now, Optional.of(cause), reason);
-}
+    private DeliveryState giveUp(Slot slot, Cause cause, String reason, long now, RetryPolicy retries) {
+        brake.failed(slot);
+        boolean parks = cause != Cause.REJECTED && retries.afterLastAttempt() == RetryPolicy.AfterLastAttempt.PARK_KEY;
+        return setAside(slot, parks ? Status.PARKED : Status.UNBURIED, now, Optional.of(cause), reason);
+    }
 
-private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
-order.move(slot, status, time);
-slot.hold = null;
-// Retries leave room for the reasons of dead letters, which matter more.
-boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
-slots.note(slot, slot.notes.failed(cause, hasRoom ? reason : ""));
-return status.shown();
-}
+    private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
+        order.move(slot, status, time);
+        slot.hold = null;
+        // Retries leave room for the reasons of dead letters, which matter more.
+        boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
+        slots.note(slot, slot.notes.failed(cause, hasRoom ? reason : ""));
+        return status.shown();
+    }
 
-private DeliveryState release(Slot slot) {
-job.drop(slot);
-order.queueUp(slot);
-slot.hold = null;
-return slot.status.shown();
-}
+    private DeliveryState release(Slot slot) {
+        job.drop(slot);
+        order.queueUp(slot);
+        slot.hold = null;
+        return slot.status.shown();
+    }
 
-/** Gives it all of its attempts again. */
-DeliveryState revive(Slot slot) {
-release(slot);
-slot.attempts = 0;
-slots.note(slot, slot.notes.revived());
-return slot.status.shown();
-}
+    /** Gives it all of its attempts again. */
+    DeliveryState revive(Slot slot) {
+        release(slot);
+        slot.attempts = 0;
+        slots.note(slot, slot.notes.revived());
+        return slot.status.shown();
+    }
 
-DeliveryState end(Slot slot, DeliveryState end) {
-job.drop(slot);
-order.remove(slot);
-history.add(slot.offset, slot.offset + 1, end);
-return end;
-}
+    DeliveryState end(Slot slot, DeliveryState end) {
+        job.drop(slot);
+        order.remove(slot);
+        history.add(slot.offset, slot.offset + 1, end);
+        return end;
+    }
 }

@@ -1,18 +1,18 @@
 package io.mq.core.broker;
 
-import java.time.Duration;
-import io.mq.core.message.Due;
-import io.mq.core.message.Lane;
-import io.mq.core.journal.Journal;
-import io.mq.core.message.ScheduleId;
-import io.mq.core.command.ScheduleCommand;
-import io.mq.core.message.Place;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.AppendCommand;
+import io.mq.core.command.ScheduleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.journal.Journal;
+import io.mq.core.message.Due;
+import io.mq.core.message.Lane;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.ScheduleId;
 import io.mq.core.message.Topic;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -70,31 +70,53 @@ final class Appender {
      * readers can see it unless it is due later.
      */
     CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
-long startNanos = nanoClock.getAsLong();
-// As precise as it is stored, so that every reader is told the same time.
-Instant now = Instant.ofEpochMilli(clock.millis());
-int count = batch.count();
-int size = batch.sizeInBytes();
-Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
-PartitionId log = delay.isZero() ? partition : partition.side(Lane.of(delay));
-RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
-Journal journal = shards.of(topic, partition.partition()).journal();
-CompletableFuture<AppendCommand.Appended> appending = delay.isZero() ? journal.submit(new AppendCommand(log, stored))
-: journal.submit(new ScheduleCommand(log, now.plus(delay).toEpochMilli(), stored)).thenApply(offset -> new AppendCommand.Appended(offset, false));
-return appending.thenApply(appended -> {
-if (!appended.isDuplicate()) { figures.of(topic).published(count, size); listener.published(count, size, nanoClock.getAsLong() - startNanos); }
-return log.isSide() ? new Published(topic.name(), partition, Published.NO_OFFSET, now, strongest, false, Optional.of(ScheduleId.of(new Place(log, appended.baseOffset()))))
-: new Published(topic.name(), partition, appended.baseOffset(), now, strongest, appended.isDuplicate(), Optional.empty());
-});
-}
+        long startNanos = nanoClock.getAsLong();
+        // As precise as it is stored, so that every reader is told the same time.
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        int count = batch.count();
+        int size = batch.sizeInBytes();
+        Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
+        PartitionId log = delay.isZero() ? partition : partition.side(Lane.of(delay));
+        RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
+        Journal journal = shards.of(topic, partition.partition()).journal();
+        CompletableFuture<AppendCommand.Appended> appending = delay.isZero()
+                ? journal.submit(new AppendCommand(log, stored))
+                : journal.submit(new ScheduleCommand(log, now.plus(delay).toEpochMilli(), stored))
+                        .thenApply(offset -> new AppendCommand.Appended(offset, false));
+        return appending.thenApply(appended -> {
+            if (!appended.isDuplicate()) {
+                figures.of(topic).published(count, size);
+                listener.published(count, size, nanoClock.getAsLong() - startNanos);
+            }
+            return log.isSide()
+                    ? new Published(
+                            topic.name(),
+                            partition,
+                            Published.NO_OFFSET,
+                            now,
+                            strongest,
+                            false,
+                            Optional.of(ScheduleId.of(new Place(log, appended.baseOffset()))))
+                    : new Published(
+                            topic.name(),
+                            partition,
+                            appended.baseOffset(),
+                            now,
+                            strongest,
+                            appended.isDuplicate(),
+                            Optional.empty());
+        });
+    }
 
-/** The batch as a log of the topic takes it at this moment. */
-RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch) { return storable(topic, log, batch, clock.millis()); }
+    /** The batch as a log of the topic takes it at this moment. */
+    RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch) {
+        return storable(topic, log, batch, clock.millis());
+    }
 
-private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
-batch.stampAppendTime(nowMillis);
-RecordBatch stored = sealer.seal(shards.of(topic, log.main().partition()), log, batch);
-diskSpace.take(stored.sizeInBytes());
-return stored;
-}
+    private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
+        batch.stampAppendTime(nowMillis);
+        RecordBatch stored = sealer.seal(shards.of(topic, log.main().partition()), log, batch);
+        diskSpace.take(stored.sizeInBytes());
+        return stored;
+    }
 }

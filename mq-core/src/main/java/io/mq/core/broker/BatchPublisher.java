@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.Bounds;
-import io.mq.core.message.Due;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Partitioner;
 import io.mq.batch.RecordBatch;
@@ -9,6 +7,8 @@ import io.mq.batch.RegionBuffers;
 import io.mq.core.command.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
@@ -80,12 +80,20 @@ public final class BatchPublisher {
      * @throws BrokerException where the batch is refused at once; a later refusal fails the future
      */
     public CompletableFuture<Published> publish(
-            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) { return publish(topicName, wanted, batch, durability, Due.NOW); }
+            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) {
+        return publish(topicName, wanted, batch, durability, Due.NOW);
+    }
 
-/** The same for a batch that may be due later. */
-public CompletableFuture<Published> publish(String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
-if (batch.producerId() != 0 && due != Due.NOW) { throw Bounds.invalid("batch", "must have no producer_id where it is scheduled: sequences belong to a partition's offsets"); }
-return shards.withTopic(topicName, topic -> publish(topic, wanted, batch, durability, due)); }
+    /** The same for a batch that may be due later. */
+    public CompletableFuture<Published> publish(
+            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+        if (batch.producerId() != 0 && due != Due.NOW) {
+            throw Bounds.invalid(
+                    "batch",
+                    "must have no producer_id where it is scheduled: sequences belong to a partition's offsets");
+        }
+        return shards.withTopic(topicName, topic -> publish(topic, wanted, batch, durability, due));
+    }
 
     private CompletableFuture<Published> publish(
             Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {

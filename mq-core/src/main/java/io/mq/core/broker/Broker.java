@@ -1,11 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.queue.Queues;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
+import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class Broker implements Closeable {
     private final Reader reader;
     private final Groups groups;
     private final Consumers consumers;
-private final Queues queues;
+    private final Queues queues;
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
     private final Shredder shredder;
@@ -54,7 +54,8 @@ private final Queues queues;
             BatchPublisher batchPublisher,
             Reader reader,
             Groups groups,
-            Consumers consumers, Queues queues,
+            Consumers consumers,
+            Queues queues,
             BrokerStatus status,
             AccessEntries accessEntries,
             Shredder shredder,
@@ -69,7 +70,8 @@ private final Queues queues;
         this.batchPublisher = batchPublisher;
         this.reader = reader;
         this.groups = groups;
-        this.consumers = consumers;this.queues = queues;
+        this.consumers = consumers;
+        this.queues = queues;
         this.status = status;
         this.accessEntries = accessEntries;
         this.shredder = shredder;
@@ -122,15 +124,21 @@ private final Queues queues;
         return consumers;
     }
 
-    public Queues queues() { return queues; }
+    public Queues queues() {
+        return queues;
+    }
 
-/** As far as this node knows. */
-public boolean isQueueGroup(String name) { return shards.state().settings(name).isQueue(); }
+    /** As far as this node knows. */
+    public boolean isQueueGroup(String name) {
+        return shards.state().settings(name).isQueue();
+    }
 
-/** Whether this node knows a group; another one may have answered already that it is there. */
-public boolean knowsGroup(String name) { return shards.state().hasGroup(name); }
+    /** Whether this node knows a group; another one may have answered already that it is there. */
+    public boolean knowsGroup(String name) {
+        return shards.state().hasGroup(name);
+    }
 
-public BrokerStatus status() {
+    public BrokerStatus status() {
         return status;
     }
 
@@ -204,7 +212,8 @@ public BrokerStatus status() {
         status.closing();
         seat.ifPresent(ClusterSeat::drain);
         reader.drain();
-        consumers.drain();queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
+        consumers.drain();
+        queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
     }
 
     /** Completes when {@link #drain} has told the last subscriber. */

@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.mq.core.queue.Queues;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.delivery.AppendWaiters;
@@ -11,6 +9,7 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.queue.Queues;
 import io.mq.core.seal.Keyring;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Puts a broker together from its parts, in the order in which they need each other. */
 final class BrokerAssembly {
@@ -174,7 +174,10 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(
-            Shards shards, List<StateChangeRelay> relays, Subscriptions subscriptions, DeliveryContext delivery,
+            Shards shards,
+            List<StateChangeRelay> relays,
+            Subscriptions subscriptions,
+            DeliveryContext delivery,
             GroupSequencer sequencer,
             GroupHomes homes)
             throws IOException {
@@ -203,13 +206,29 @@ final class BrokerAssembly {
                 platform.nanoClock());
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
         // Groups describe their queues, and queues create their groups; the box breaks the circle.
-AtomicReference<GroupConfigurer> configurer = new AtomicReference<>();
-Queues queues = new Queues(new QueueShards(shards, topics, publisher, appender, homes, new GroupStarter(shards, delivery, sequencer), configurer::get), shards.state(), delivery, config.delivery(), config.queueStateBytesMax(), platform.random());
-Groups groups = new Groups(shards, subscriptions, delivery, config.limits(), platform.clock(), sequencer, queues);
-configurer.set(groups.configurer());
-relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
-if (seat.isPresent()) { seat.get().opened(shards.all().stream().map(Shard::data).toList()); }
-homes.follow(subscriptions);
+        AtomicReference<GroupConfigurer> configurer = new AtomicReference<>();
+        Queues queues = new Queues(
+                new QueueShards(
+                        shards,
+                        topics,
+                        publisher,
+                        appender,
+                        homes,
+                        new GroupStarter(shards, delivery, sequencer),
+                        configurer::get),
+                shards.state(),
+                delivery,
+                config.delivery(),
+                config.queueStateBytesMax(),
+                platform.random());
+        Groups groups =
+                new Groups(shards, subscriptions, delivery, config.limits(), platform.clock(), sequencer, queues);
+        configurer.set(groups.configurer());
+        relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
+        if (seat.isPresent()) {
+            seat.get().opened(shards.all().stream().map(Shard::data).toList());
+        }
+        homes.follow(subscriptions);
         Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), damage::found);
         LevelKeeper levels = new LevelKeeper(
                 shards,
@@ -227,7 +246,9 @@ homes.follow(subscriptions);
                 registry,
                 levels,
                 seals,
-                subscriptions, queues, diskSpace,
+                subscriptions,
+                queues,
+                diskSpace,
                 figures,
                 scrubber,
                 platform.listener(),
@@ -255,7 +276,9 @@ homes.follow(subscriptions);
                         config.limits(),
                         status::nodeId,
                         platform.clock()),
-                queues, status, new AccessEntries(shards.catalog()),
+                queues,
+                status,
+                new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, seals, keyring),
                 shards.catalog().leadership(),
                 seat.map(ClusterSeat::operations)

@@ -23,7 +23,8 @@ public record BrokerConfig(
         Upkeep.Schedule upkeep,
         int segmentBytes,
         long freeBytesMin,
-        int deliveryThreads, long queueStateBytesMax,
+        int deliveryThreads,
+        long queueStateBytesMax,
         Duration upgradeDelay,
         MasterSecrets masterKeys) {
 
@@ -75,7 +76,8 @@ public record BrokerConfig(
                 Upkeep.Schedule.from(configuration),
                 Math.toIntExact(configuration.get(StorageSettings.SEGMENT_BYTES)),
                 configuration.get(StorageSettings.FREE_BYTES_MIN),
-                configuration.get(DeliverySettings.DELIVERY_THREADS),configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX),
+                configuration.get(DeliverySettings.DELIVERY_THREADS),
+                configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX),
                 configuration.get(NodeSettings.UPGRADE_DELAY),
                 MasterSecrets.from(configuration, NioDisk.reading()));
     }

@@ -1,9 +1,9 @@
 package io.mq.core.broker;
 
-import io.mq.core.queue.Queues;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterFigures;
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.Scrubber;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class BrokerStatus {
     private final DataDirectory directory;
     private final Shards shards;
     private final Subscriptions subscriptions;
-private final Queues queues;
+    private final Queues queues;
     private final DiskSpace diskSpace;
     private final Figures figures;
     private final Damage damage;
@@ -51,7 +51,8 @@ private final Queues queues;
             BrokerConfig config,
             DataDirectory directory,
             Shards shards,
-            Subscriptions subscriptions, Queues queues,
+            Subscriptions subscriptions,
+            Queues queues,
             DiskSpace diskSpace,
             Figures figures,
             Damage damage,
@@ -61,7 +62,8 @@ private final Queues queues;
         this.config = config;
         this.directory = directory;
         this.shards = shards;
-        this.subscriptions = subscriptions;this.queues = queues;
+        this.subscriptions = subscriptions;
+        this.queues = queues;
         this.diskSpace = diskSpace;
         this.figures = figures;
         this.damage = damage;
@@ -88,7 +90,8 @@ private final Queues queues;
             problems.add("the disk is full: %d bytes are free, publishing is refused below %d"
                     .formatted(diskSpace.usableBytes(), config.freeBytesMin()));
         }
-        checkpointProblem(problems);problems.addAll(queues.problems());
+        checkpointProblem(problems);
+        problems.addAll(queues.problems());
         damage.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
         if (damages() > 0 && seat.isPresent()) {
             problems.add(DAMAGED_REPLICA);

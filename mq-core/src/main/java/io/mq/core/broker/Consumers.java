@@ -98,7 +98,10 @@ public final class Consumers {
     }
 
     private void requireValidMember(SubscribeRequest request) {
-        groups.requireValidName(request.group());if (shards.state().settings(request.group()).isQueue()) { throw GroupConfigurer.queueGroup(request.group()); }
+        groups.requireValidName(request.group());
+        if (shards.state().settings(request.group()).isQueue()) {
+            throw GroupConfigurer.queueGroup(request.group());
+        }
         if (request.partition().isPresent()) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,

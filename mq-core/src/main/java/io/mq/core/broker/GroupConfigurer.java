@@ -1,17 +1,17 @@
 package io.mq.core.broker;
 
-import io.mq.core.error.BrokerException;
-import java.util.Map;
-import io.mq.core.delivery.Subscriptions;
-import io.mq.core.message.GroupSettings;
-import java.time.InstantSource;
-import io.mq.core.queue.Queues;
 import io.mq.core.command.ConfigureGroupCommand;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import java.util.Optional;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.Queues;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Changes the settings of consumer groups. Of two changes at once, the later is made to the result of the earlier.
@@ -19,51 +19,77 @@ import io.mq.core.filter.Filter;
  * <p>Safe for use by any thread; nothing here waits.
  */
 public final class GroupConfigurer {
-private final Shards shards;
-private final Groups groups;
-private final Subscriptions subscriptions;
-private final InstantSource clock;
+    private final Shards shards;
+    private final Groups groups;
+    private final Subscriptions subscriptions;
+    private final InstantSource clock;
 
-GroupConfigurer(Shards shards, Groups groups, Subscriptions subscriptions, InstantSource clock) { this.shards = shards; this.groups = groups; this.subscriptions = subscriptions; this.clock = clock; }
+    GroupConfigurer(Shards shards, Groups groups, Subscriptions subscriptions, InstantSource clock) {
+        this.shards = shards;
+        this.groups = groups;
+        this.subscriptions = subscriptions;
+        this.clock = clock;
+    }
 
-/** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
-public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
-change.filter().ifPresent(Filter::parse);
-return configure(group, (before, hasBegun) -> {
-GroupSettings after = (change.isForQueues() && !hasBegun ? before.asQueue() : before).with(change);
-if (before.isQueue() && !after.isQueue()) { throw queueGroup(group); }
-if (!after.isQueue() && !after.equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) { throw Queues.logGroup(group); }
-if (after.isQueue() && subscriptions.hasMembers(group)) { throw Groups.hasMembers(group); }
-return after;
-});
-}
+    /** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
+    public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
+        change.filter().ifPresent(Filter::parse);
+        return configure(group, (before, hasBegun) -> {
+            GroupSettings after = (change.isForQueues() && !hasBegun ? before.asQueue() : before).with(change);
+            if (before.isQueue() && !after.isQueue()) {
+                throw queueGroup(group);
+            }
+            if (!after.isQueue() && !after.equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) {
+                throw Queues.logGroup(group);
+            }
+            if (after.isQueue() && subscriptions.hasMembers(group)) {
+                throw Groups.hasMembers(group);
+            }
+            return after;
+        });
+    }
 
-/** Makes a group that has read nothing yet a queue group, and refuses a log group. */
-CompletableFuture<GroupSettings> requireQueue(String group) {
-return configure(group, (before, hasBegun) -> {
-if (!before.isQueue() && hasBegun) { throw Queues.logGroup(group); }
-return before.asQueue();
-});
-}
+    /** Makes a group that has read nothing yet a queue group, and refuses a log group. */
+    CompletableFuture<GroupSettings> requireQueue(String group) {
+        return configure(group, (before, hasBegun) -> {
+            if (!before.isQueue() && hasBegun) {
+                throw Queues.logGroup(group);
+            }
+            return before.asQueue();
+        });
+    }
 
+    private boolean hasBegun(String group) {
+        return shards.state().offsets(group).findAny().isPresent() || subscriptions.hasMembers(group);
+    }
 
+    private CompletableFuture<GroupSettings> configure(
+            String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
+        groups.requireValidName(group);
+        Shard catalog = shards.catalog();
+        // A queue group has its settings before its offsets, so the offsets are looked at first.
+        return shards.caughtUp()
+                .thenApply(done -> hasBegun(group))
+                .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))
+                .thenCompose(hasBegun -> {
+                    groups.requireRoomFor(group);
+                    Optional<GroupSettings> before = catalog.state().groups().settings(group);
+                    GroupSettings after = change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun);
+                    return before.equals(Optional.of(after))
+                            ? CompletableFuture.completedFuture(after)
+                            : catalog.journal()
+                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis()))
+                                    .thenCompose(isDone -> isDone
+                                            ? CompletableFuture.completedFuture(after)
+                                            : configure(group, change));
+                });
+    }
 
-private boolean hasBegun(String group) { return shards.state().offsets(group).findAny().isPresent() || subscriptions.hasMembers(group); }
-
-private CompletableFuture<GroupSettings> configure(String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
-groups.requireValidName(group);
-Shard catalog = shards.catalog();
-// A queue group has its settings before its offsets, so the offsets are looked at first.
-return shards.caughtUp().thenApply(done -> hasBegun(group)).thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun)).thenCompose(hasBegun -> {
-groups.requireRoomFor(group);
-Optional<GroupSettings> before = catalog.state().groups().settings(group);
-GroupSettings after = change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun);
-return before.equals(Optional.of(after)) ? CompletableFuture.completedFuture(after) : catalog.journal().submit(new ConfigureGroupCommand(group, before, after, clock.millis()))
-.thenCompose(isDone -> isDone ? CompletableFuture.completedFuture(after) : configure(group, change));
-});
-}
-
-static BrokerException queueGroup(String group) {
-return BrokerException.of(Reason.WRONG_ACK_MODE, "consumer group '%s' is a queue group; consume it with ack_mode QUEUE, use another group, or delete this one first".formatted(group), Map.of("consumer_group", group));
-}
+    static BrokerException queueGroup(String group) {
+        return BrokerException.of(
+                Reason.WRONG_ACK_MODE,
+                "consumer group '%s' is a queue group; consume it with ack_mode QUEUE, use another group, or delete this one first"
+                        .formatted(group),
+                Map.of("consumer_group", group));
+    }
 }

@@ -1,9 +1,9 @@
 package io.mq.core.broker;
 
-import io.mq.core.queue.QueueFigures;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.QueueFigures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +22,13 @@ public record GroupDescription(
         List<MemberDescription> members,
         List<GroupPartition> partitions,
         List<String> problems,
-        GroupSettings settings, Optional<Instant> createdAt, List<QueueFigures> queues) {
+        GroupSettings settings,
+        Optional<Instant> createdAt,
+        List<QueueFigures> queues) {
 
-public GroupRecord.Kind kind() { return settings.kind(); }
-
+    public GroupRecord.Kind kind() {
+        return settings.kind();
+    }
 
     /**
      * A group's progress in one partition.

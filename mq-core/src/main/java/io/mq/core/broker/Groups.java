@@ -1,9 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.queue.QueueFigures;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.queue.Queues;
-import io.mq.core.message.QueueId;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -16,9 +12,13 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.Queues;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.StateView;
@@ -51,8 +51,8 @@ public final class Groups {
     private final InstantSource clock;
     private final GroupSequencer sequencer;
     private final Seeker seeker;
-private final Queues queues;
-private final GroupConfigurer configurer;
+    private final Queues queues;
+    private final GroupConfigurer configurer;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     Groups(
@@ -61,16 +61,21 @@ private final GroupConfigurer configurer;
             DeliveryContext delivery,
             Limits limits,
             InstantSource clock,
-            GroupSequencer sequencer, Queues queues) {
+            GroupSequencer sequencer,
+            Queues queues) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
         this.limits = limits;
         this.clock = clock;
         this.sequencer = sequencer;
-        this.seeker = new Seeker(shards, delivery, clock, sequencer);this.queues = queues; this.configurer = new GroupConfigurer(shards, this, subscriptions, clock); }
+        this.seeker = new Seeker(shards, delivery, clock, sequencer);
+        this.queues = queues;
+        this.configurer = new GroupConfigurer(shards, this, subscriptions, clock);
+    }
 
-public GroupConfigurer configurer() { return configurer;
+    public GroupConfigurer configurer() {
+        return configurer;
     }
 
     /**
@@ -82,9 +87,13 @@ public GroupConfigurer configurer() { return configurer;
     public CompletableFuture<Committed> commit(
             String group, String topicName, int partition, long offset, String metadata) {
         if (state.settings(group).isQueue()) {
-return shards.withTopic(topicName, topic -> queues.commit(topic, new QueueId(group, Catalog.require(topic, partition)), offset)).thenApply(done -> new Committed(offset));
-}
-Supplier<CompletableFuture<Committed>> attempt = () -> commit(
+            return shards.withTopic(
+                            topicName,
+                            topic ->
+                                    queues.commit(topic, new QueueId(group, Catalog.require(topic, partition)), offset))
+                    .thenApply(done -> new Committed(offset));
+        }
+        Supplier<CompletableFuture<Committed>> attempt = () -> commit(
                 group,
                 topicName,
                 partition,
@@ -206,7 +215,8 @@ Supplier<CompletableFuture<Committed>> attempt = () -> commit(
     }
 
     private boolean hasSomethingToKeep(String group) {
-        return state.offsets(group).anyMatch(GroupOffset::isCommitted) || !state.settings(group).equals(GroupSettings.DEFAULTS);
+        return state.offsets(group).anyMatch(GroupOffset::isCommitted)
+                || !state.settings(group).equals(GroupSettings.DEFAULTS);
     }
 
     private void forgetIfIdle(String group) {
@@ -255,8 +265,7 @@ Supplier<CompletableFuture<Committed>> attempt = () -> commit(
         List<MemberDescription> members = members(group);
         Set<String> topics = new TreeSet<>();
         members.forEach(member -> topics.add(member.topic()));
-        state.topicsOf(group)
-                .forEach(topic -> topics.add(topic.name()));
+        state.topicsOf(group).forEach(topic -> topics.add(topic.name()));
         if (topics.isEmpty() && !state.hasGroup(group)) {
             throw notFound(group);
         }
@@ -266,11 +275,21 @@ Supplier<CompletableFuture<Committed>> attempt = () -> commit(
         }
         Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
         List<QueueFigures> figures = queues.figures(group);
-List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
-figures.forEach(queue -> problems.addAll(queue.pauses()));
-return new GroupDescription(group, members, partitions, problems, state.settings(group), record.map(GroupRecord::createdAt), figures); }
+        List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
+        figures.forEach(queue -> problems.addAll(queue.pauses()));
+        return new GroupDescription(
+                group,
+                members,
+                partitions,
+                problems,
+                state.settings(group),
+                record.map(GroupRecord::createdAt),
+                figures);
+    }
 
-private List<MemberDescription> members(String group) { return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group); }
+    private List<MemberDescription> members(String group) {
+        return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group);
+    }
 
     private void describe(
             String group, Topic topic, List<MemberDescription> members, List<GroupPartition> descriptions) {
@@ -339,9 +358,17 @@ private List<MemberDescription> members(String group) { return state.settings(gr
     }
 
     static BrokerException hasMembers(String group) {
-return BrokerException.of(Reason.GROUP_HAS_MEMBERS, "consumer group '%s' has members; end their subscriptions first".formatted(group), Map.of("consumer_group", group)); }
+        return BrokerException.of(
+                Reason.GROUP_HAS_MEMBERS,
+                "consumer group '%s' has members; end their subscriptions first".formatted(group),
+                Map.of("consumer_group", group));
+    }
 
-private void requireDeletable(String group) { if (subscriptions.hasMembers(group) || !queues.dispatchers().members(group).isEmpty()) { throw hasMembers(group); }
+    private void requireDeletable(String group) {
+        if (subscriptions.hasMembers(group)
+                || !queues.dispatchers().members(group).isEmpty()) {
+            throw hasMembers(group);
+        }
         if (!state.hasGroup(group)) {
             throw notFound(group);
         }

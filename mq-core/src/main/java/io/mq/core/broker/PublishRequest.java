@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.Due;
 import io.mq.batch.Record;
+import io.mq.core.message.Due;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -13,6 +13,15 @@ import java.util.OptionalInt;
  * @param durability the least that the answer may promise; empty for the strongest that there is
  */
 public record PublishRequest(
-        String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability, Due due) {
+        String topic,
+        OptionalInt partition,
+        Record record,
+        boolean isDeadLetter,
+        Optional<Durability> durability,
+        Due due) {
 
-public PublishRequest(String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability) { this(topic, partition, record, isDeadLetter, durability, Due.NOW); } }
+    public PublishRequest(
+            String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability) {
+        this(topic, partition, record, isDeadLetter, durability, Due.NOW);
+    }
+}

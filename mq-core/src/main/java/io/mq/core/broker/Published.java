@@ -1,9 +1,9 @@
 package io.mq.core.broker;
 
-import java.util.Optional;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A message, or a batch of them, that was taken.
@@ -21,12 +21,12 @@ public record Published(
         long offset,
         Instant appendTime,
         Durability durability,
-        boolean isDuplicate, Optional<String> scheduleId) {
-/** Of a message that is not due yet. */
-public static final long NO_OFFSET = -1;
+        boolean isDuplicate,
+        Optional<String> scheduleId) {
+    /** Of a message that is not due yet. */
+    public static final long NO_OFFSET = -1;
 
-/** Empty for a message that is not due yet. */
-
+    /** Empty for a message that is not due yet. */
     public String messageId() {
         return scheduleId.isPresent() ? "" : MessageId.of(partition, offset);
     }

@@ -1,22 +1,22 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.Due;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.message.ScheduleId;
-import java.util.Optional;
-import io.mq.core.message.Place;
 import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.ScheduleId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,17 +61,28 @@ public final class Publisher {
     }
 
     /** Takes back a message that is not due yet; fails with {@link Reason#MESSAGE_NOT_FOUND} where it does not wait. */
-public CompletableFuture<Void> cancel(String topicName, String scheduleId) {
-Place place = ScheduleId.parse(scheduleId);
-PartitionId partition = place.log().main();
-return shards.withTopic(topicName, topic -> partition.topicId() == topic.id() && partition.partition() < topic.partitions()
-? shards.of(topic, partition.partition()).journal().submit(new UnscheduleCommand(partition, List.of(place), Optional.empty(), List.of())) : CompletableFuture.completedFuture(false))
-.thenAccept(wasWaiting -> { if (!wasWaiting) {
-throw BrokerException.of(Reason.MESSAGE_NOT_FOUND, "no message %s waits for topic '%s': it has joined the topic, or was cancelled before".formatted(scheduleId, topicName));
-} });
-}
+    public CompletableFuture<Void> cancel(String topicName, String scheduleId) {
+        Place place = ScheduleId.parse(scheduleId);
+        PartitionId partition = place.log().main();
+        return shards.withTopic(
+                        topicName,
+                        topic -> partition.topicId() == topic.id() && partition.partition() < topic.partitions()
+                                ? shards.of(topic, partition.partition())
+                                        .journal()
+                                        .submit(new UnscheduleCommand(
+                                                partition, List.of(place), Optional.empty(), List.of()))
+                                : CompletableFuture.completedFuture(false))
+                .thenAccept(wasWaiting -> {
+                    if (!wasWaiting) {
+                        throw BrokerException.of(
+                                Reason.MESSAGE_NOT_FOUND,
+                                "no message %s waits for topic '%s': it has joined the topic, or was cancelled before"
+                                        .formatted(scheduleId, topicName));
+                    }
+                });
+    }
 
-void requireWithinLimits(Topic topic, Record record) {
+    void requireWithinLimits(Topic topic, Record record) {
         int messageBytesMax = limits.messageBytesMax(topic);
         require(
                 record.sizeInBytes() <= messageBytesMax,

@@ -1,76 +1,134 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.PartitionId;
-import io.mq.core.error.BrokerException;
+import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.core.delivery.StartPosition;
-import io.mq.core.message.Names;
-import java.util.Optional;
 import io.mq.core.command.Command;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
-import java.util.function.Supplier;
-import java.util.List;
-import io.mq.core.state.StateView;
+import io.mq.core.message.Names;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueHost;
-import java.util.concurrent.TimeUnit;
+import io.mq.core.state.StateView;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import io.mq.batch.Record;
 
 /** The broker as its queues have it. */
 final class QueueShards implements QueueHost {
-/** A shard without a leader must not keep the others' messages from their workers. */
-private static final long CATCH_UP_MILLIS_MAX = 500;
+    /** A shard without a leader must not keep the others' messages from their workers. */
+    private static final long CATCH_UP_MILLIS_MAX = 500;
 
-private final Shards shards;
-private final Topics topics;
-private final Publisher publisher;
-private final Appender appender;
-private final GroupHomes homes;
-private final GroupStarter starter;
-private final Supplier<GroupConfigurer> configurer;
+    private final Shards shards;
+    private final Topics topics;
+    private final Publisher publisher;
+    private final Appender appender;
+    private final GroupHomes homes;
+    private final GroupStarter starter;
+    private final Supplier<GroupConfigurer> configurer;
 
-QueueShards(Shards shards, Topics topics, Publisher publisher, Appender appender, GroupHomes homes, GroupStarter starter, Supplier<GroupConfigurer> configurer) {
-this.shards = shards; this.topics = topics; this.publisher = publisher; this.appender = appender; this.homes = homes; this.starter = starter; this.configurer = configurer;
-}
+    QueueShards(
+            Shards shards,
+            Topics topics,
+            Publisher publisher,
+            Appender appender,
+            GroupHomes homes,
+            GroupStarter starter,
+            Supplier<GroupConfigurer> configurer) {
+        this.shards = shards;
+        this.topics = topics;
+        this.publisher = publisher;
+        this.appender = appender;
+        this.homes = homes;
+        this.starter = starter;
+        this.configurer = configurer;
+    }
 
-@Override public <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command) { return shards.of(topic, partition).journal().submit(command); }
+    @Override
+    public <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command) {
+        return shards.of(topic, partition).journal().submit(command);
+    }
 
-@Override public RecordBatch storable(Topic topic, PartitionId log, List<Record> records) {
-appender.requireAvailable(Optional.empty());
-return appender.storable(topic, log, RecordBatch.of(records));
-}
+    @Override
+    public RecordBatch storable(Topic topic, PartitionId log, List<Record> records) {
+        appender.requireAvailable(Optional.empty());
+        return appender.storable(topic, log, RecordBatch.of(records));
+    }
 
-@Override public void requirePublishable(Topic topic, Record record) { publisher.requireWithinLimits(topic, record); }
+    @Override
+    public void requirePublishable(Topic topic, Record record) {
+        publisher.requireWithinLimits(topic, record);
+    }
 
-@Override public boolean leads(Topic topic, int partition) { return shards.of(topic, partition).leadership().isLeading(); }
+    @Override
+    public boolean leads(Topic topic, int partition) {
+        return shards.of(topic, partition).leadership().isLeading();
+    }
 
-@Override public CompletableFuture<Topic> topic(String name) { return shards.withTopic(name, CompletableFuture::completedFuture); }
+    @Override
+    public CompletableFuture<Topic> topic(String name) {
+        return shards.withTopic(name, CompletableFuture::completedFuture);
+    }
 
-@Override public CompletableFuture<Void> caughtUp() { return shards.caughtUp(); }
+    @Override
+    public CompletableFuture<Void> caughtUp() {
+        return shards.caughtUp();
+    }
 
-@Override public CompletableFuture<Void> nearlyCaughtUp(Topic topic) {
-List<Shard> followed = IntStream.range(0, topic.partitions()).map(topic::shardOf).distinct().mapToObj(shards.all()::get).filter(shard -> !shard.leadership().isLeading()).toList();
-return shards.caughtUp(followed).exceptionally(failure -> null).completeOnTimeout(null, CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS);
-}
+    @Override
+    public CompletableFuture<Void> nearlyCaughtUp(Topic topic) {
+        List<Shard> followed = IntStream.range(0, topic.partitions())
+                .map(topic::shardOf)
+                .distinct()
+                .mapToObj(shards.all()::get)
+                .filter(shard -> !shard.leadership().isLeading())
+                .toList();
+        return shards.caughtUp(followed)
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
 
-@Override public CompletableFuture<Void> begin(String group, Topic topic, StartPosition start) {
-StateView state = shards.state();
-if (state.settings(group).isQueue() && IntStream.range(0, topic.partitions()).allMatch(partition -> state.offset(group, topic.partition(partition)).isPresent())) { return CompletableFuture.completedFuture(null); }
-if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
-throw Bounds.invalid("topic", "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
-}
-return configurer.get().requireQueue(group).thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
-}
+    @Override
+    public CompletableFuture<Void> begin(String group, Topic topic, StartPosition start) {
+        StateView state = shards.state();
+        if (state.settings(group).isQueue()
+                && IntStream.range(0, topic.partitions())
+                        .allMatch(partition ->
+                                state.offset(group, topic.partition(partition)).isPresent())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
+            throw Bounds.invalid(
+                    "topic",
+                    "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
+        }
+        return configurer
+                .get()
+                .requireQueue(group)
+                .thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
+    }
 
-/** It waits a moment, in which a group that is just beginning, or being deleted, gets or loses its other offsets. */
-@Override public CompletableFuture<Void> widen(String group, Topic topic) {
-return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)).thenCompose(waited -> shards.caughtUp()).thenCompose(done ->
-shards.state().settings(group).isQueue() ? starter.begin(group, topic, StartPosition.EARLIEST, stored -> {}) : CompletableFuture.completedFuture(null));
-}
+    /** It waits a moment, in which a group that is just beginning, or being deleted, gets or loses its other offsets. */
+    @Override
+    public CompletableFuture<Void> widen(String group, Topic topic) {
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
+                .thenCompose(waited -> shards.caughtUp())
+                .thenCompose(done -> shards.state().settings(group).isQueue()
+                        ? starter.begin(group, topic, StartPosition.EARLIEST, stored -> {})
+                        : CompletableFuture.completedFuture(null));
+    }
 
-@Override public CompletableFuture<Topic> deadLetters(Topic origin) { return topics.mirror(origin); }
+    @Override
+    public CompletableFuture<Topic> deadLetters(Topic origin) {
+        return topics.mirror(origin);
+    }
 
-@Override public Optional<BrokerException> refusalOfStreams(String group) { return homes.refusalOfHome(group); }
+    @Override
+    public Optional<BrokerException> refusalOfStreams(String group) {
+        return homes.refusalOfHome(group);
+    }
 }

@@ -1,13 +1,13 @@
 package io.mq.core.broker;
 
-import io.mq.core.delivery.DeliveryAttempts;
-import io.mq.core.delivery.BatchCutter;
-import io.mq.core.delivery.Sieve;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.core.delivery.BatchCutter;
 import io.mq.core.delivery.BatchRecords;
+import io.mq.core.delivery.DeliveryAttempts;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.Sieve;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -87,7 +87,12 @@ public final class Reader {
      */
     public CompletableFuture<FetchedBatches> fetchBatches(
             String topicName, int partition, long offset, int bytesMax, Duration wait) {
-        return read(topicName, partition, offset, wait, (topic, id, log, from) -> batches(topic, id, log, from.orElse(offset), bytesMax));
+        return read(
+                topicName,
+                partition,
+                offset,
+                wait,
+                (topic, id, log, from) -> batches(topic, id, log, from.orElse(offset), bytesMax));
     }
 
     /**
@@ -103,8 +108,13 @@ public final class Reader {
                 partition,
                 0,
                 Duration.ZERO,
-                (topic, id, log, resumed) ->
-                        messages(topic, id, log, resumed.isPresent() ? resumed.get() : Math.max(log.start(), from.resolve(log)), messagesMax, bytesMax));
+                (topic, id, log, resumed) -> messages(
+                        topic,
+                        id,
+                        log,
+                        resumed.isPresent() ? resumed.get() : Math.max(log.start(), from.resolve(log)),
+                        messagesMax,
+                        bytesMax));
     }
 
     /** Lets nobody wait for a first message any more: who does is answered with what there is. */
@@ -113,46 +123,56 @@ public final class Reader {
         waiting.forEach(growth -> growth.complete(null));
     }
 
-private interface LogRead<T> {
+    private interface LogRead<T> {
 
-/** @param resumed where the step before has got to; empty for the first */
-Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed) throws IOException, OffsetOutOfRangeException;
-}
+        /** @param resumed where the step before has got to; empty for the first */
+        Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed)
+                throws IOException, OffsetOutOfRangeException;
+    }
 
-/**
- * What one turn on a delivery thread has found.
- *
- * @param answer null where all that it has read was left out
- * @param nextOffset where to go on then
- */
-private record Step<T>(T answer, long nextOffset) {}
+    /**
+     * What one turn on a delivery thread has found.
+     *
+     * @param answer null where all that it has read was left out
+     * @param nextOffset where to go on then
+     */
+    private record Step<T>(T answer, long nextOffset) {}
 
-/** A call, which takes as many steps as it needs to get past what has expired. */
-private record Call<T>(Topic topic, PartitionId partition, long deadlineNanos, LogRead<T> logRead, CompletableFuture<T> answer) {}
+    /** A call, which takes as many steps as it needs to get past what has expired. */
+    private record Call<T>(
+            Topic topic, PartitionId partition, long deadlineNanos, LogRead<T> logRead, CompletableFuture<T> answer) {}
 
     private <T> CompletableFuture<T> read(
             String topicName, int partition, long offset, Duration wait, LogRead<T> logRead) {
         Topic topic = state.requireTopic(topicName);
         PartitionId id = Catalog.require(topic, partition);
-        Call<T> call = new Call<>(topic, id, context.nanoClock().getAsLong() + wait.toNanos(), logRead, new CompletableFuture<>());
-step(call, shards.caughtUp(topic, partition), offset, Optional.empty());
-return call.answer();
-}
+        Call<T> call = new Call<>(
+                topic, id, context.nanoClock().getAsLong() + wait.toNanos(), logRead, new CompletableFuture<>());
+        step(call, shards.caughtUp(topic, partition), offset, Optional.empty());
+        return call.answer();
+    }
 
-private <T> void step(Call<T> call, CompletableFuture<Void> after, long offset, Optional<Long> resumed) {
-long waitNanos = call.deadlineNanos() - context.nanoClock().getAsLong();
-// Timers count whole milliseconds, and nobody is to be answered early.
-CompletableFuture<Void> ready = waitNanos <= 0 ? after : after.thenCompose(done -> awaitGrowth(call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
-var whenRead = ready.thenRunAsync(() -> answerOrGoOn(call, read(call, resumed)), context::execute).exceptionally(failure -> {
-call.answer().completeExceptionally(failure);
-return null;
-});
-}
+    private <T> void step(Call<T> call, CompletableFuture<Void> after, long offset, Optional<Long> resumed) {
+        long waitNanos = call.deadlineNanos() - context.nanoClock().getAsLong();
+        // Timers count whole milliseconds, and nobody is to be answered early.
+        CompletableFuture<Void> ready = waitNanos <= 0
+                ? after
+                : after.thenCompose(done -> awaitGrowth(
+                        call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
+        var whenRead = ready.thenRunAsync(() -> answerOrGoOn(call, read(call, resumed)), context::execute)
+                .exceptionally(failure -> {
+                    call.answer().completeExceptionally(failure);
+                    return null;
+                });
+    }
 
-private <T> void answerOrGoOn(Call<T> call, Step<T> step) {
-if (step.answer() != null) { call.answer().complete(step.answer()); }
-else { step(call, CompletableFuture.completedFuture(null), step.nextOffset(), Optional.of(step.nextOffset())); }
-}
+    private <T> void answerOrGoOn(Call<T> call, Step<T> step) {
+        if (step.answer() != null) {
+            call.answer().complete(step.answer());
+        } else {
+            step(call, CompletableFuture.completedFuture(null), step.nextOffset(), Optional.of(step.nextOffset()));
+        }
+    }
 
     private CompletableFuture<Void> awaitGrowth(PartitionId partition, long offset, Duration wait) {
         CompletableFuture<Void> growth = new CompletableFuture<>();
@@ -170,10 +190,11 @@ else { step(call, CompletableFuture.completedFuture(null), step.nextOffset(), Op
     }
 
     private <T> Step<T> read(Call<T> call, Optional<Long> resumed) {
-SegmentLog log = state.requireLog(call.topic(), call.partition());
-try {
-return call.logRead().from(call.topic(), call.partition(), log, resumed.map(at -> Math.max(at, log.start())));
-} catch (OffsetOutOfRangeException e) {
+        SegmentLog log = state.requireLog(call.topic(), call.partition());
+        try {
+            return call.logRead()
+                    .from(call.topic(), call.partition(), log, resumed.map(at -> Math.max(at, log.start())));
+        } catch (OffsetOutOfRangeException e) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,
                     "%s; ask for one of these".formatted(e.getMessage()),
@@ -183,25 +204,32 @@ return call.logRead().from(call.topic(), call.partition(), log, resumed.map(at -
         }
     }
 
-    private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax) throws IOException, OffsetOutOfRangeException {
-LogSlice slice = opened(id, log, log.read(new LogCursor(offset), bytesMax));
-if (slice.isEmpty()) { return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset); }
-Sieve sieve = sieve(topic);
-BatchCutter.Cut cut = new BatchCutter(sieve, id, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
-return cut.slice().isEmpty()
- ? new Step<>(null, sieve.resumeAt(log, slice, cut.nextOffset()))
- : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());
-}
+    private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax)
+            throws IOException, OffsetOutOfRangeException {
+        LogSlice slice = opened(id, log, log.read(new LogCursor(offset), bytesMax));
+        if (slice.isEmpty()) {
+            return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset);
+        }
+        Sieve sieve = sieve(topic);
+        BatchCutter.Cut cut =
+                new BatchCutter(sieve, id, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
+        return cut.slice().isEmpty()
+                ? new Step<>(null, sieve.resumeAt(log, slice, cut.nextOffset()))
+                : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());
+    }
 
-private Sieve sieve(Topic topic) { return Sieve.of(state, topic, "", context.clock().millis()); }
+    private Sieve sieve(Topic topic) {
+        return Sieve.of(state, topic, "", context.clock().millis());
+    }
 
-private Step<Fetched> messages(Topic topic, PartitionId id, SegmentLog log, long offset, int messagesMax, int bytesMax)
+    private Step<Fetched> messages(
+            Topic topic, PartitionId id, SegmentLog log, long offset, int messagesMax, int bytesMax)
             throws IOException, OffsetOutOfRangeException {
         List<Fetched.Message> messages = new ArrayList<>();
         LogCursor cursor = new LogCursor(offset);
         Sieve sieve = sieve(topic);
-long bytes = 0;
-long leftOutBytes = 0;
+        long bytes = 0;
+        long leftOutBytes = 0;
         LogSlice slice = log.read(cursor, Math.min(READ_BYTES, bytesMax));
         while (!slice.isEmpty() && leftOutBytes < READ_BYTES) {
             for (RecordBatch batch : opened(id, log, slice).batches()) {
@@ -211,24 +239,29 @@ long leftOutBytes = 0;
                     context.listener().passedOver(topic, batch.count() - first);
                 }
                 for (int i = first; i < records.size(); i++) {
-                    Optional<Fetched.Message> message = messages.size() == messagesMax ? Optional.empty() : message(topic, id, sieve, batch, i, records.get(i));
-int size = records.get(i).remaining();
-bytes += message.isPresent() ? size : 0;
-leftOutBytes += message.isPresent() ? 0 : size;
-if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
-return new Step<>(new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
-}
-message.ifPresent(messages::add);
-}
-cursor.moveTo(batch.nextOffset());
-}
-if (messages.isEmpty()) { return new Step<>(null, sieve.resumeAt(log, slice, cursor.nextOffset())); }
-slice = log.read(cursor, READ_BYTES);
-}
-// Whoever is given nothing goes on at this end, so it must not count what has come since the read.
-long end = messages.isEmpty() ? offset : log.end();
-return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
-}
+                    Optional<Fetched.Message> message = messages.size() == messagesMax
+                            ? Optional.empty()
+                            : message(topic, id, sieve, batch, i, records.get(i));
+                    int size = records.get(i).remaining();
+                    bytes += message.isPresent() ? size : 0;
+                    leftOutBytes += message.isPresent() ? 0 : size;
+                    if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
+                        return new Step<>(
+                                new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
+                    }
+                    message.ifPresent(messages::add);
+                }
+                cursor.moveTo(batch.nextOffset());
+            }
+            if (messages.isEmpty()) {
+                return new Step<>(null, sieve.resumeAt(log, slice, cursor.nextOffset()));
+            }
+            slice = log.read(cursor, READ_BYTES);
+        }
+        // Whoever is given nothing goes on at this end, so it must not count what has come since the read.
+        long end = messages.isEmpty() ? offset : log.end();
+        return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
+    }
 
     private LogSlice opened(PartitionId id, SegmentLog log, LogSlice slice) throws IOException {
         return context.opener().open(id, log, slice, ByteBuffer::allocate);
@@ -245,8 +278,10 @@ return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nex
             context.listener().passedOver(topic, 1);
             return Optional.empty();
         }
-if (!sieve.admits(batch, record, 1)) { return Optional.empty(); }
-return Optional.of(new Fetched.Message(
+        if (!sieve.admits(batch, record, 1)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Fetched.Message(
                 offset, Instant.ofEpochMilli(batch.appendTimeMillis()), RecordCodec.decode(record)));
     }
 }

@@ -1,11 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.Topic;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.SealedBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.seal.Keyring;
 import io.mq.core.storage.SegmentLog;
@@ -23,7 +23,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Encrypts what was stored before its shard began to, segment by segment. Each node does that with its own files.
@@ -96,9 +95,7 @@ final class SegmentSealer {
     }
 
     private static List<PartitionId> partitions(Shard shard) {
-        return shard.state().catalog().topics().stream()
-                .flatMap(Topic::logs)
-                .toList();
+        return shard.state().catalog().topics().stream().flatMap(Topic::logs).toList();
     }
 
     /** Answers how many bytes it took. */

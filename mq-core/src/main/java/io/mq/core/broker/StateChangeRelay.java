@@ -1,10 +1,10 @@
 package io.mq.core.broker;
 
-import io.mq.core.queue.Dispatchers;
-import io.mq.core.message.QueueId;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.Dispatchers;
 import io.mq.core.seal.Keyring;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
@@ -28,7 +28,7 @@ final class StateChangeRelay implements StateListener {
     private volatile StateView state;
 
     private volatile Subscriptions subscriptions;
-private volatile Dispatchers dispatchers;
+    private volatile Dispatchers dispatchers;
 
     /** @param isCatalog whether it is the shard that has the catalog */
     StateChangeRelay(boolean isCatalog, Figures figures, Keyring keyring, Executor upkeep) {
@@ -39,16 +39,21 @@ private volatile Dispatchers dispatchers;
     }
 
     /** To be called once all shards are there, and before anything happens to one of them. */
-    void connect(StateView all, Subscriptions readers, Dispatchers ofQueues) { dispatchers = ofQueues;
+    void connect(StateView all, Subscriptions readers, Dispatchers ofQueues) {
+        dispatchers = ofQueues;
         state = all;
         subscriptions = readers;
     }
 
     @Override
     public void advanced(PartitionId partition, long end) {
-        subscriptions.advanced(partition);dispatchers.advanced(partition); }
+        subscriptions.advanced(partition);
+        dispatchers.advanced(partition);
+    }
 
-@Override public void queueChanged(QueueId queue) { dispatchers.changed(queue);
+    @Override
+    public void queueChanged(QueueId queue) {
+        dispatchers.changed(queue);
     }
 
     @Override
@@ -58,7 +63,8 @@ private volatile Dispatchers dispatchers;
 
     @Override
     public void topicDeleted(Topic topic) {
-        subscriptions.topicDeleted(topic);dispatchers.topicDeleted(topic);
+        subscriptions.topicDeleted(topic);
+        dispatchers.topicDeleted(topic);
         forget(topic);
     }
 

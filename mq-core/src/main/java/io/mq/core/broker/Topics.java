@@ -1,13 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.state.Timetable;
-import io.mq.core.command.MirrorTopicCommand;
-import java.util.stream.IntStream;
 import io.mq.core.broker.TopicDescription.PartitionDescription;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.CreateTopicCommand.Created;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
@@ -15,6 +13,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.StateView;
+import io.mq.core.state.Timetable;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Creates, alters, deletes and describes topics.
@@ -80,12 +80,15 @@ public final class Topics {
     }
 
     /** The same with a partition for each of the topic's. No limit counts here: a dead letter must have somewhere to go. */
-CompletableFuture<Topic> mirror(Topic origin) {
-return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX).filter(present -> present.mirroring(origin).equals(present)).map(CompletableFuture::completedFuture)
-.orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis())).thenCompose(mirror -> spread.put(mirror).thenApply(told -> mirror)));
-}
+    CompletableFuture<Topic> mirror(Topic origin) {
+        return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX)
+                .filter(present -> present.mirroring(origin).equals(present))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis()))
+                        .thenCompose(mirror -> spread.put(mirror).thenApply(told -> mirror)));
+    }
 
-/**
+    /**
      * Changes a topic.
      *
      * @param partitions the new number, at least the present one; 0 leaves it
@@ -130,8 +133,12 @@ return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX).filter(present -> p
             log.ifPresent(
                     l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
         }
-        long scheduled = IntStream.range(0, topic.partitions()).boxed().flatMap(partition -> state.timetables(topic, partition).stream()).mapToLong(Timetable::waiting).sum();
-return new TopicDescription(topic, partitions, scheduled);
+        long scheduled = IntStream.range(0, topic.partitions())
+                .boxed()
+                .flatMap(partition -> state.timetables(topic, partition).stream())
+                .mapToLong(Timetable::waiting)
+                .sum();
+        return new TopicDescription(topic, partitions, scheduled);
     }
 
     private void requireRoomFor(int newTopics, int topicPartitions, int newPartitions) {

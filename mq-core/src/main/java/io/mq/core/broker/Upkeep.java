@@ -1,18 +1,13 @@
 package io.mq.core.broker;
 
-import io.mq.core.queue.Queues;
-import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.Subscriptions;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
-import io.mq.core.storage.Retention;
+import io.mq.core.queue.Queues;
 import io.mq.core.storage.Scrubber;
-import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -20,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -38,9 +32,9 @@ public final class Upkeep {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /** Delays, leases and waits end so much late at the most. */
-private static final Duration QUEUE_TICK = Duration.ofMillis(100);
+    private static final Duration QUEUE_TICK = Duration.ofMillis(100);
 
-/** Producers forgotten by one command: it is to stay small beside the messages of a round. */
+    /** Producers forgotten by one command: it is to stay small beside the messages of a round. */
     private static final int EXPIRED_MAX = 1000;
 
     /**
@@ -81,7 +75,7 @@ private static final Duration QUEUE_TICK = Duration.ofMillis(100);
     private final LevelKeeper levels;
     private final SealKeeper seals;
     private final Subscriptions subscriptions;
-private final Queues queues;
+    private final Queues queues;
     private final DiskSpace diskSpace;
     private final Figures figures;
     private final Scrubber scrubber;
@@ -104,7 +98,8 @@ private final Queues queues;
             GroupRegistry registry,
             LevelKeeper levels,
             SealKeeper seals,
-            Subscriptions subscriptions, Queues queues,
+            Subscriptions subscriptions,
+            Queues queues,
             DiskSpace diskSpace,
             Figures figures,
             Scrubber scrubber,
@@ -117,7 +112,8 @@ private final Queues queues;
         this.registry = registry;
         this.levels = levels;
         this.seals = seals;
-        this.subscriptions = subscriptions;this.queues = queues;
+        this.subscriptions = subscriptions;
+        this.queues = queues;
         this.diskSpace = diskSpace;
         this.figures = figures;
         this.scrubber = scrubber;
@@ -145,9 +141,13 @@ private final Queues queues;
             // Homes change with the feature level, too.
             repeat(scheduler, "look for readers of other nodes", SECOND, subscriptions::endElsewhere);
         }
-        repeat(scheduler, "retention", schedule.retentionInterval, new RetentionKeeper(shards, schedule, queues.keeper(), clock)::enforce);
-repeat(scheduler, "upkeep of queues", QUEUE_TICK, queues.keeper()::step);
-repeat(scheduler, "look at queues' consumers", QUEUE_TICK, queues.dispatchers()::review);
+        repeat(
+                scheduler,
+                "retention",
+                schedule.retentionInterval,
+                new RetentionKeeper(shards, schedule, queues.keeper(), clock)::enforce);
+        repeat(scheduler, "upkeep of queues", QUEUE_TICK, queues.keeper()::step);
+        repeat(scheduler, "look at queues' consumers", QUEUE_TICK, queues.dispatchers()::review);
         repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
         repeat(scheduler, "sweep of groups", MINUTE, registry::sweep);
         repeat(scheduler, "look at the feature level", SECOND, levels::step);

@@ -71,7 +71,9 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     private void addSegments(ShardDirectory directory, StateImage state, Topic topic) throws IOException {
-        for (PartitionId partition : topic.logs().filter(state.rows(Logs.LOGS)::containsKey).toList()) { LogState log = state.rows(Logs.LOGS).get(partition);
+        for (PartitionId partition :
+                topic.logs().filter(state.rows(Logs.LOGS)::containsKey).toList()) {
+            LogState log = state.rows(Logs.LOGS).get(partition);
             for (SegmentFile segment : SegmentFile.of(disk, directory.partition(topic, partition), log)) {
                 add(relative(directory.topics(), segment.file()), segment.file(), segment.bytes());
             }

@@ -36,5 +36,7 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
         return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.firstConfig(source));
     }
 
-static AlterTopicCommand readWithLifetime(ByteBuffer source) { return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source)); }
+    static AlterTopicCommand readWithLifetime(ByteBuffer source) {
+        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source));
+    }
 }

@@ -44,18 +44,18 @@ public enum CommandType {
     PUT_PLACED_TOPIC(42, Levels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),
     PUT_GROUP_RECORD(43, Levels.SCALE_OUT, PutGroupRecordCommand.class, PutGroupRecordCommand::read),
     DELETE_GROUP_RECORD(44, Levels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read),
-CONFIGURE_GROUP(50, Levels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
-LEASE(51, Levels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
-SETTLE(52, Levels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
-COPY_MESSAGES(53, Levels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
-REDRIVE(54, Levels.QUEUES, RedriveCommand.class, packed(RedriveCommand::unpack)),
-MIRROR_TOPIC(55, Levels.QUEUES, MirrorTopicCommand.class, packed(MirrorTopicCommand::unpack)),
-SCHEDULE(56, Levels.QUEUES, ScheduleCommand.class, packed(ScheduleCommand::unpack)),
-STORE_DUE_TIMES(57, Levels.QUEUES, StoreDueTimesCommand.class, packed(StoreDueTimesCommand::unpack)),
-UNSCHEDULE(58, Levels.QUEUES, UnscheduleCommand.class, packed(UnscheduleCommand::unpack)),
-CREATE_TOPIC_WITH_LIFETIME(60, Levels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
-ALTER_TOPIC_WITH_LIFETIME(61, Levels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
-PUT_TOPIC_WITH_LIFETIME(62, Levels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
+    CONFIGURE_GROUP(50, Levels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
+    LEASE(51, Levels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
+    SETTLE(52, Levels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
+    COPY_MESSAGES(53, Levels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
+    REDRIVE(54, Levels.QUEUES, RedriveCommand.class, packed(RedriveCommand::unpack)),
+    MIRROR_TOPIC(55, Levels.QUEUES, MirrorTopicCommand.class, packed(MirrorTopicCommand::unpack)),
+    SCHEDULE(56, Levels.QUEUES, ScheduleCommand.class, packed(ScheduleCommand::unpack)),
+    STORE_DUE_TIMES(57, Levels.QUEUES, StoreDueTimesCommand.class, packed(StoreDueTimesCommand::unpack)),
+    UNSCHEDULE(58, Levels.QUEUES, UnscheduleCommand.class, packed(UnscheduleCommand::unpack)),
+    CREATE_TOPIC_WITH_LIFETIME(60, Levels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
+    ALTER_TOPIC_WITH_LIFETIME(61, Levels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
+    PUT_TOPIC_WITH_LIFETIME(62, Levels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
 
     private static final CommandType[] BY_NUMBER = byNumber();
 
@@ -76,9 +76,11 @@ PUT_TOPIC_WITH_LIFETIME(62, Levels.QUEUES, PutTopicCommand.class, PutTopicComman
         this.reader = reader;
     }
 
-    private static <C> Function<ByteBuffer, C> packed(Function<Unpacker, C> reader) { return reader.compose(Unpacker::new); }
+    private static <C> Function<ByteBuffer, C> packed(Function<Unpacker, C> reader) {
+        return reader.compose(Unpacker::new);
+    }
 
-private static CommandType[] byNumber() {
+    private static CommandType[] byNumber() {
         int last = Arrays.stream(values()).mapToInt(type -> type.number).max().orElseThrow();
         CommandType[] types = new CommandType[last + 1];
         for (CommandType type : values()) {

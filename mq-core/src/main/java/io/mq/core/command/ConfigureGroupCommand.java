@@ -1,21 +1,35 @@
 package io.mq.core.command;
 
-import io.mq.core.message.Packer;
 import io.mq.core.message.GroupSettings;
-import java.util.Optional;
+import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import java.util.Optional;
 
 /**
  * Gives a consumer group its settings, and a record where it has none; answers whether it has.
  *
  * @param expected the settings that it has: nothing changes where somebody else was quicker
  */
-public record ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now) implements PackedCommand<Boolean> {
+public record ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now)
+        implements PackedCommand<Boolean> {
 
+    @Override
+    public CommandType type() {
+        return CommandType.CONFIGURE_GROUP;
+    }
 
-@Override public CommandType type() { return CommandType.CONFIGURE_GROUP; }
+    @Override
+    public void pack(Packer out) {
+        out.add(group).addOptional(expected, before -> before.pack(out));
+        settings.pack(out);
+        out.add(now);
+    }
 
-@Override public void pack(Packer out) { out.add(group).addOptional(expected, before -> before.pack(out)); settings.pack(out); out.add(now); }
-
-static ConfigureGroupCommand unpack(Unpacker in) { return new ConfigureGroupCommand(in.nextText(), in.nextOptional(() -> GroupSettings.unpack(in)), GroupSettings.unpack(in), in.nextLong()); }
+    static ConfigureGroupCommand unpack(Unpacker in) {
+        return new ConfigureGroupCommand(
+                in.nextText(),
+                in.nextOptional(() -> GroupSettings.unpack(in)),
+                GroupSettings.unpack(in),
+                in.nextLong());
+    }
 }

@@ -25,13 +25,20 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
-        if (config.lifetime().isSet()) { return CommandType.CREATE_TOPIC_WITH_LIFETIME; }
-return shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
+        if (config.lifetime().isSet()) {
+            return CommandType.CREATE_TOPIC_WITH_LIFETIME;
+        }
+        return shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
     }
 
     @Override
     public int sizeInBytes() {
-        return Fields.sizeOf(name) + 4 + TopicFields.sizeOf(config) + 4 + Fields.TIME_BYTES + (type() == CommandType.CREATE_TOPIC ? 0 : 4);
+        return Fields.sizeOf(name)
+                + 4
+                + TopicFields.sizeOf(config)
+                + 4
+                + Fields.TIME_BYTES
+                + (type() == CommandType.CREATE_TOPIC ? 0 : 4);
     }
 
     @Override
@@ -71,5 +78,13 @@ return shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHAR
                 source.getInt());
     }
 
-static CreateTopicCommand readWithLifetime(ByteBuffer source) { return new CreateTopicCommand(Fields.text(source), source.getInt(), TopicFields.configWithLifetime(source), source.getInt(), Fields.time(source), source.getInt()); }
+    static CreateTopicCommand readWithLifetime(ByteBuffer source) {
+        return new CreateTopicCommand(
+                Fields.text(source),
+                source.getInt(),
+                TopicFields.configWithLifetime(source),
+                source.getInt(),
+                Fields.time(source),
+                source.getInt());
+    }
 }

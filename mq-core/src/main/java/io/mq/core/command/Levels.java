@@ -23,9 +23,9 @@ public final class Levels {
     public static final int SCALE_OUT = 5;
 
     /** Nodes keep queue groups, filters, scheduled messages and times to live. */
-public static final int QUEUES = 6;
+    public static final int QUEUES = 6;
 
-/** The newest that this version of mq knows. */
+    /** The newest that this version of mq knows. */
     public static final int NEWEST = QUEUES;
 
     private Levels() {}

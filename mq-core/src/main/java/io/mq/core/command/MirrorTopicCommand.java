@@ -7,10 +7,17 @@ import io.mq.core.message.Unpacker;
 /** Creates a topic's dead-letter topic, or widens it, so that it is {@linkplain Topic#mirroring mirroring} the topic. */
 public record MirrorTopicCommand(int topicId, long now) implements PackedCommand<Topic> {
 
+    @Override
+    public CommandType type() {
+        return CommandType.MIRROR_TOPIC;
+    }
 
-@Override public CommandType type() { return CommandType.MIRROR_TOPIC; }
+    @Override
+    public void pack(Packer out) {
+        out.add(topicId).add(now);
+    }
 
-@Override public void pack(Packer out) { out.add(topicId).add(now); }
-
-static MirrorTopicCommand unpack(Unpacker in) { return new MirrorTopicCommand(in.nextInt(), in.nextLong()); }
+    static MirrorTopicCommand unpack(Unpacker in) {
+        return new MirrorTopicCommand(in.nextInt(), in.nextLong());
+    }
 }

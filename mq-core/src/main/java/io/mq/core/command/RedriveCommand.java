@@ -1,26 +1,49 @@
 package io.mq.core.command;
 
 import io.mq.core.message.Packer;
-import java.util.Optional;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Unpacker;
 import java.util.List;
-import io.mq.core.message.QueueId;
+import java.util.Optional;
 
 /**
  * Steers the job that hands a queue its dead and parked messages again; answers how many it has left.
  *
  * @param offsets that are selected; empty for all
  */
-public record RedriveCommand(QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond) implements PackedCommand<Integer> {
+public record RedriveCommand(QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond)
+        implements PackedCommand<Integer> {
 
-/** Stored by position. */
-public enum Step { START,
-/** Selects more for a job that goes on in some partition. */
-ADD, STOP, RESUME, CANCEL }
+    /** Stored by position. */
+    public enum Step {
+        START,
+        /** Selects more for a job that goes on in some partition. */
+        ADD,
+        STOP,
+        RESUME,
+        CANCEL
+    }
 
-@Override public CommandType type() { return CommandType.REDRIVE; }
+    @Override
+    public CommandType type() {
+        return CommandType.REDRIVE;
+    }
 
-@Override public void pack(Packer out) { out.add(queue).add(now).add(step).addOptional(offsets, some -> out.addAll(some, out::add)).add(perSecond); }
+    @Override
+    public void pack(Packer out) {
+        out.add(queue)
+                .add(now)
+                .add(step)
+                .addOptional(offsets, some -> out.addAll(some, out::add))
+                .add(perSecond);
+    }
 
-static RedriveCommand unpack(Unpacker in) { return new RedriveCommand(in.nextQueue(), in.nextLong(), in.nextOf(Step.values()), in.nextOptional(() -> in.nextList(in::nextLong)), in.nextInt()); }
+    static RedriveCommand unpack(Unpacker in) {
+        return new RedriveCommand(
+                in.nextQueue(),
+                in.nextLong(),
+                in.nextOf(Step.values()),
+                in.nextOptional(() -> in.nextList(in::nextLong)),
+                in.nextInt());
+    }
 }

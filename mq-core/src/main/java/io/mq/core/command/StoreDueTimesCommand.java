@@ -1,17 +1,24 @@
 package io.mq.core.command;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
-import io.mq.batch.RecordBatch;
 
 /** Moves the due times of a full page of a side log from the heap into that log; answers whether they were on the heap. */
 public record StoreDueTimesCommand(PartitionId log, long page, RecordBatch batch) implements PackedCommand<Boolean> {
 
+    @Override
+    public CommandType type() {
+        return CommandType.STORE_DUE_TIMES;
+    }
 
-@Override public CommandType type() { return CommandType.STORE_DUE_TIMES; }
+    @Override
+    public void pack(Packer out) {
+        out.add(log).add(page).add(batch.bytes());
+    }
 
-@Override public void pack(Packer out) { out.add(log).add(page).add(batch.bytes()); }
-
-static StoreDueTimesCommand unpack(Unpacker in) { return new StoreDueTimesCommand(in.nextPartition(), in.nextLong(), in.nextBatch()); }
+    static StoreDueTimesCommand unpack(Unpacker in) {
+        return new StoreDueTimesCommand(in.nextPartition(), in.nextLong(), in.nextBatch());
+    }
 }

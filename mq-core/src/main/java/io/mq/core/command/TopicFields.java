@@ -27,16 +27,21 @@ final class TopicFields {
         target.putLong(config.retentionBytes().orElse(0L));
         target.putInt(config.messageBytesMax().orElse(0));
         target.put(config.validateCompressed().map(yes -> yes ? YES : NO).orElse(UNSET));
-if (config.lifetime().isSet()) { target.put(config.lifetime().toBytes()); } }
+        if (config.lifetime().isSet()) {
+            target.put(config.lifetime().toBytes());
+        }
+    }
 
-static int sizeOf(TopicConfig config) { return CONFIG_BYTES + (config.lifetime().isSet() ? Lifetime.BYTES : 0); }
+    static int sizeOf(TopicConfig config) {
+        return CONFIG_BYTES + (config.lifetime().isSet() ? Lifetime.BYTES : 0);
+    }
 
-static TopicConfig configWithLifetime(ByteBuffer source) {
-TopicConfig config = config(source);
-byte[] lifetime = new byte[Lifetime.BYTES];
-source.get(lifetime);
-return config.withLifetime(Lifetime.fromBytes(lifetime));
-}
+    static TopicConfig configWithLifetime(ByteBuffer source) {
+        TopicConfig config = config(source);
+        byte[] lifetime = new byte[Lifetime.BYTES];
+        source.get(lifetime);
+        return config.withLifetime(Lifetime.fromBytes(lifetime));
+    }
 
     static TopicConfig config(ByteBuffer source) {
         return firstConfig(source).with(validateCompressed(source.get()));

@@ -31,7 +31,12 @@ public final class DeliverySettings {
             SettingGroup.GIB,
             "How much of the newest messages is kept in memory for consumers that are at the end.");
 
-    public static final Setting<Long> QUEUE_STATE_BYTES_MAX = GROUP.bytes("mq.queues.state-bytes-max", "40MiB", 64 * SettingGroup.KIB, 64 * SettingGroup.GIB, "How much of the heap the unsettled and dead messages of all queue groups may take.");
+    public static final Setting<Long> QUEUE_STATE_BYTES_MAX = GROUP.bytes(
+            "mq.queues.state-bytes-max",
+            "40MiB",
+            64 * SettingGroup.KIB,
+            64 * SettingGroup.GIB,
+            "How much of the heap the unsettled and dead messages of all queue groups may take.");
 
-private DeliverySettings() {}
+    private DeliverySettings() {}
 }

@@ -126,7 +126,8 @@ public final class BatchCutter {
         }
         List<Record> records = run.stream().map(RecordCodec::decode).toList();
         RecordBatch part;
-        if (whole.compression() == Compression.NONE || run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN) {
+        if (whole.compression() == Compression.NONE
+                || run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN) {
             part = RecordBatch.of(records);
         } else {
             BatchBuilder builder = new BatchBuilder(whole.compression());

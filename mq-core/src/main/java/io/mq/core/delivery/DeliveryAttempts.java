@@ -54,14 +54,14 @@ public final class DeliveryAttempts {
         to = nextOffset;
     }
 
-/** Counts the delivery of an offset and answers which one it is, from 1 on. */
-int next(long offset) {
-to = offset + 1;
-return of(offset);
-}
+    /** Counts the delivery of an offset and answers which one it is, from 1 on. */
+    int next(long offset) {
+        to = offset + 1;
+        return of(offset);
+    }
 
-/** Which delivery of an offset the present owner's is, from 1 on. */
-int of(long offset) {
+    /** Which delivery of an offset the present owner's is, from 1 on. */
+    int of(long offset) {
         int attempt = 1;
         for (Run run : earlier) {
             if (run.from <= offset && offset < run.to) {

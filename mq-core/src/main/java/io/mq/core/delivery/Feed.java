@@ -107,7 +107,9 @@ public final class Feed {
                     Map.of("field", "shard"));
         }
         subscription.assign(() -> state.log(partition)
-                .map(log -> new PartitionReader(state, group,
+                .map(log -> new PartitionReader(
+                                state,
+                                group,
                                 known,
                                 partition,
                                 order.generation(),

@@ -29,28 +29,36 @@ public interface MessageSubscriber extends Subscriber {
         long offset = slice.fromOffset();
         int messages = 0;
         long bytes = 0;
-int unreadable = 0;
+        int unreadable = 0;
         for (RecordBatch batch : slice.slice().batches()) {
             List<ByteBuffer> records = BatchRecords.of(slice.topic(), slice.partition(), batch);
             while (offset < batch.nextOffset() && isReady()) {
                 int number = (int) (offset - batch.baseOffset());
                 if (number >= records.size()) {
-                 unreadable += batch.count() - number;
-offset = batch.nextOffset();
+                    unreadable += batch.count() - number;
+                    offset = batch.nextOffset();
                     break;
                 }
                 ByteBuffer record = records.get(number);
                 int size = record.remaining();
                 try {
-if (slice.sieve().admits(batch, record, slice.attempts().of(offset))) {
-if (!hasRoom(size)) { return new PartitionSlice.Taken(offset, messages, bytes, unreadable); }
-deliver(new Delivery(slice.topic(), slice.partition().partition(), offset, batch.appendTimeMillis(), slice.attempts().next(offset), record));
-messages++;
-bytes += size;
-}
-} catch (InvalidBatchException e) {
+                    if (slice.sieve().admits(batch, record, slice.attempts().of(offset))) {
+                        if (!hasRoom(size)) {
+                            return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
+                        }
+                        deliver(new Delivery(
+                                slice.topic(),
+                                slice.partition().partition(),
+                                offset,
+                                batch.appendTimeMillis(),
+                                slice.attempts().next(offset),
+                                record));
+                        messages++;
+                        bytes += size;
+                    }
+                } catch (InvalidBatchException e) {
                     BatchRecords.unreadable(slice.topic(), slice.partition(), offset, offset, e);
-unreadable++;
+                    unreadable++;
                 }
                 offset++;
             }

@@ -1,8 +1,8 @@
 package io.mq.core.delivery;
 
-import io.mq.core.state.StateView;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
@@ -21,15 +21,15 @@ import java.util.function.LongConsumer;
  */
 final class PartitionReader implements Tenure {
 
-/** How many batches are cut at a time for a subscriber that has been taking few. */
-private static final int CUT_BATCHES_MIN = 16;
+    /** How many batches are cut at a time for a subscriber that has been taking few. */
+    private static final int CUT_BATCHES_MIN = 16;
 
-private final StateView state;
+    private final StateView state;
 
-/** Empty for a reader without one. */
-private final String group;
+    /** Empty for a reader without one. */
+    private final String group;
 
-private final Topic topic;
+    private final Topic topic;
     private final PartitionId partition;
     private final long generation;
     private final SegmentLog log;
@@ -46,16 +46,18 @@ private final Topic topic;
     /** The next offset to be sent. */
     private volatile long position;
 
-/**
- * Where the batches that were sent last have ended, or else the assignment began. The next ones say that they follow
- * from here, whatever was left out between: a client knows by that where a seek has taken effect.
- */
-private long sentUpTo;
+    /**
+     * Where the batches that were sent last have ended, or else the assignment began. The next ones say that they follow
+     * from here, whatever was left out between: a client knows by that where a seek has taken effect.
+     */
+    private long sentUpTo;
 
-/** Follows what the subscriber takes, so that little is cut in vain for one with little credit. */
-private int cutBatchesMax = CUT_BATCHES_MIN;
+    /** Follows what the subscriber takes, so that little is cut in vain for one with little credit. */
+    private int cutBatchesMax = CUT_BATCHES_MIN;
 
-PartitionReader(StateView state, String group,
+    PartitionReader(
+            StateView state,
+            String group,
             Topic topic,
             PartitionId partition,
             long generation,
@@ -63,14 +65,14 @@ PartitionReader(StateView state, String group,
             long offset,
             DeliveryAttempts attempts) {
         this.state = state;
-this.group = group;
-this.topic = topic;
+        this.group = group;
+        this.topic = topic;
         this.partition = partition;
         this.generation = generation;
         this.log = log;
         this.cursor = new LogCursor(offset);
         this.position = offset;
-this.sentUpTo = offset;
+        this.sentUpTo = offset;
         this.attempts = attempts;
         attempts.begin(offset);
     }
@@ -163,13 +165,14 @@ this.sentUpTo = offset;
         try {
             IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
             Sieve sieve = sieve(context);
-int bytesMax = Math.min(subscriber.readBytesMax(), sieve.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
-return send(log.read(cursor, bytesMax, buffers), sieve, subscriber, context);
+            int bytesMax = Math.min(
+                    subscriber.readBytesMax(), sieve.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
+            return send(log.read(cursor, bytesMax, buffers), sieve, subscriber, context);
         } catch (OffsetOutOfRangeException e) {
             // Retention has overtaken this reader; what is gone is gone for everyone.
             cursor.moveTo(e.start());
             position = e.start();
-sentUpTo = e.start();
+            sentUpTo = e.start();
             return 0;
         }
     }
@@ -182,15 +185,17 @@ sentUpTo = e.start();
      * @throws IOException where stored bytes fail their check
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
-Sieve sieve = sieve(context);
-if (sieve.isFine()) { return OptionalInt.empty(); }
+        Sieve sieve = sieve(context);
+        if (sieve.isFine()) {
+            return OptionalInt.empty();
+        }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
         LogSlice slice = log.readTail(cursor, subscriber.readBytesMax(), buffers);
         return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, sieve, subscriber, context));
-}
+    }
 
-private Sieve sieve(DeliveryContext context) {
-return Sieve.of(state, topic, group, context.clock().millis());
+    private Sieve sieve(DeliveryContext context) {
+        return Sieve.of(state, topic, group, context.clock().millis());
     }
 
     private static IntFunction<ByteBuffer> buffers(Subscriber subscriber, ReadBuffers reused) {
@@ -203,36 +208,45 @@ return Sieve.of(state, topic, group, context.clock().millis());
         }
         LogSlice opened = context.opener().open(partition, log, slice, buffers(subscriber, context.openedBuffers()));
         long from = cursor.nextOffset();
-long next = subscriber instanceof MessageSubscriber
- ? offer(opened, from, sieve, subscriber, context).nextOffset()
- : offerBatches(opened, sieve, subscriber, context);
-cursor.moveTo(next, slice, slice.bytesBefore(next));
-long unexpired = sieve.resumeAt(log, slice, next);
-if (unexpired > next) { cursor.moveTo(unexpired); }
-position = unexpired;
-onSent.accept(unexpired);
-return (int) (next - from);
-}
+        long next = subscriber instanceof MessageSubscriber
+                ? offer(opened, from, sieve, subscriber, context).nextOffset()
+                : offerBatches(opened, sieve, subscriber, context);
+        cursor.moveTo(next, slice, slice.bytesBefore(next));
+        long unexpired = sieve.resumeAt(log, slice, next);
+        if (unexpired > next) {
+            cursor.moveTo(unexpired);
+        }
+        position = unexpired;
+        onSent.accept(unexpired);
+        return (int) (next - from);
+    }
 
-/** @return the offset to go on at */
-private long offerBatches(LogSlice opened, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
-long from = cursor.nextOffset();
-BatchCutter.Cut cut = new BatchCutter(sieve, partition, attempts, subscriber.readBytesMax(), cutBatchesMax).cut(opened, from);
-if (cut.slice().isEmpty()) { return cut.nextOffset(); }
-PartitionSlice.Taken taken = offer(cut.slice(), sentUpTo, sieve, subscriber, context);
-sentUpTo = taken.nextOffset();
-cutBatchesMax = Math.max(CUT_BATCHES_MIN, 2 * taken.messages());
-return sentUpTo == cut.slice().nextOffset() ? cut.nextOffset() : Math.max(from, sentUpTo);
-}
+    /** @return the offset to go on at */
+    private long offerBatches(LogSlice opened, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
+        long from = cursor.nextOffset();
+        BatchCutter.Cut cut =
+                new BatchCutter(sieve, partition, attempts, subscriber.readBytesMax(), cutBatchesMax).cut(opened, from);
+        if (cut.slice().isEmpty()) {
+            return cut.nextOffset();
+        }
+        PartitionSlice.Taken taken = offer(cut.slice(), sentUpTo, sieve, subscriber, context);
+        sentUpTo = taken.nextOffset();
+        cutBatchesMax = Math.max(CUT_BATCHES_MIN, 2 * taken.messages());
+        return sentUpTo == cut.slice().nextOffset() ? cut.nextOffset() : Math.max(from, sentUpTo);
+    }
 
-private PartitionSlice.Taken offer(LogSlice slice, long from, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
-PartitionSlice.Taken taken = subscriber.take(new PartitionSlice(topic, partition, generation, from, slice, attempts, sieve));
-if (taken.unreadable() > 0) { context.listener().passedOver(topic, taken.unreadable()); }
-if (taken.messages() > 0) {
-long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();
-// The clock may have gone back since.
-context.listener().delivered(topic, taken.messages(), taken.bytes(), Math.max(0, delayMillis));
-}
-return taken;
-}
+    private PartitionSlice.Taken offer(
+            LogSlice slice, long from, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
+        PartitionSlice.Taken taken =
+                subscriber.take(new PartitionSlice(topic, partition, generation, from, slice, attempts, sieve));
+        if (taken.unreadable() > 0) {
+            context.listener().passedOver(topic, taken.unreadable());
+        }
+        if (taken.messages() > 0) {
+            long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();
+            // The clock may have gone back since.
+            context.listener().delivered(topic, taken.messages(), taken.bytes(), Math.max(0, delayMillis));
+        }
+        return taken;
+    }
 }

@@ -20,7 +20,8 @@ public record PartitionSlice(
         long generation,
         long fromOffset,
         LogSlice slice,
-        DeliveryAttempts attempts, Sieve sieve) {
+        DeliveryAttempts attempts,
+        Sieve sieve) {
 
     /**
      * What a subscriber has taken.
@@ -52,12 +53,14 @@ public record PartitionSlice(
     /** Records in all batches, those before {@link #fromOffset} too. */
     public int records() {
         int records = 0;
-for (RecordBatch batch : slice.batches()) { records += batch.count(); }
-return records;
-}
+        for (RecordBatch batch : slice.batches()) {
+            records += batch.count();
+        }
+        return records;
+    }
 
-private int recordsBefore() {
-return (int) Math.max(0, fromOffset - slice.batches().get(0).baseOffset());
+    private int recordsBefore() {
+        return (int) Math.max(0, fromOffset - slice.batches().get(0).baseOffset());
     }
 
     /** Nothing was sent. */

@@ -1,6 +1,5 @@
 package io.mq.core.delivery;
 
-import io.mq.core.storage.LogSlice;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -8,6 +7,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +35,8 @@ public final class Sieve {
      * @param group empty for a reader without one
      */
     public static Sieve of(StateView state, Topic topic, String group, long nowMillis) {
-        return new Sieve(state.topic(topic.id()).orElse(topic), group.isEmpty() ? Filter.ALL : state.filter(group), nowMillis);
+        return new Sieve(
+                state.topic(topic.id()).orElse(topic), group.isEmpty() ? Filter.ALL : state.filter(group), nowMillis);
     }
 
     Topic topic() {
@@ -72,8 +73,10 @@ public final class Sieve {
      * @param nextOffset where the reader has got to
      */
     public long resumeAt(SegmentLog log, LogSlice slice, long nextOffset) throws IOException {
-RecordBatch last = slice.batches().get(slice.batches().size() - 1);
-        if (!hasExpired(last)) { return nextOffset; }
-return Math.max(nextOffset, Math.min(log.offsetAtTime(nowMillis - ttlMillis + 1), log.end()));
+        RecordBatch last = slice.batches().get(slice.batches().size() - 1);
+        if (!hasExpired(last)) {
+            return nextOffset;
+        }
+        return Math.max(nextOffset, Math.min(log.offsetAtTime(nowMillis - ttlMillis + 1), log.end()));
     }
 }

@@ -247,7 +247,8 @@ public final class Subscriptions {
             long start = log.get().start();
             long committed =
                     state.offset(group, partition).map(GroupOffset::offset).orElse(start);
-            return new PartitionReader(state, group, topic, partition, generation, log.get(), Math.max(committed, start), attempts);
+            return new PartitionReader(
+                    state, group, topic, partition, generation, log.get(), Math.max(committed, start), attempts);
         };
     }
 

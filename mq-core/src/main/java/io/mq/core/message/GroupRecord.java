@@ -9,6 +9,7 @@ public record GroupRecord(String name, Kind kind, Instant createdAt) {
     public enum Kind {
         /** In order, one member to a partition, by committed offset. */
         LOG,
-/** Each message is leased to one member, and settled by itself. */
-QUEUE }
+        /** Each message is leased to one member, and settled by itself. */
+        QUEUE
+    }
 }

@@ -11,44 +11,75 @@ import java.util.stream.Stream;
  * @param prefetch how many unsettled messages a subscriber holds that has no say in it
  */
 public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease, int prefetch, RetryPolicy retries) {
-public static final int PREFETCH_MAX = 100_000;
+    public static final int PREFETCH_MAX = 100_000;
 
-public static final GroupSettings DEFAULTS = new GroupSettings(GroupRecord.Kind.LOG, "", Duration.ofSeconds(30), 10, RetryPolicy.DEFAULTS);
+    public static final GroupSettings DEFAULTS =
+            new GroupSettings(GroupRecord.Kind.LOG, "", Duration.ofSeconds(30), 10, RetryPolicy.DEFAULTS);
 
-/** What is empty stays as it is. */
-public record Change(Optional<GroupRecord.Kind> kind, Optional<String> filter, Optional<Duration> lease, Optional<Integer> prefetch,
-Optional<Integer> maxAttempts, Optional<Duration> backoff, Optional<Duration> backoffMax, Optional<RetryPolicy.AfterLastAttempt> afterLastAttempt, Optional<Integer> brakePercent) {
+    /** What is empty stays as it is. */
+    public record Change(
+            Optional<GroupRecord.Kind> kind,
+            Optional<String> filter,
+            Optional<Duration> lease,
+            Optional<Integer> prefetch,
+            Optional<Integer> maxAttempts,
+            Optional<Duration> backoff,
+            Optional<Duration> backoffMax,
+            Optional<RetryPolicy.AfterLastAttempt> afterLastAttempt,
+            Optional<Integer> brakePercent) {
 
-/** Whether it says something that only a queue group has. */
-public boolean isForQueues() {
-return Stream.of(lease, prefetch, maxAttempts, backoff, backoffMax, afterLastAttempt, brakePercent).anyMatch(Optional::isPresent);
-}
-}
+        /** Whether it says something that only a queue group has. */
+        public boolean isForQueues() {
+            return Stream.of(lease, prefetch, maxAttempts, backoff, backoffMax, afterLastAttempt, brakePercent)
+                    .anyMatch(Optional::isPresent);
+        }
+    }
 
-public GroupSettings {
-lease = requireLease("lease", lease);
-Bounds.require("prefetch", prefetch, 1, PREFETCH_MAX);
-}
+    public GroupSettings {
+        lease = requireLease("lease", lease);
+        Bounds.require("prefetch", prefetch, 1, PREFETCH_MAX);
+    }
 
-public static Duration requireLease(String field, Duration lease) {
-return Bounds.require(field, lease, Duration.ofMillis(100), Duration.ofHours(12), "100ms to 12h");
-}
+    public static Duration requireLease(String field, Duration lease) {
+        return Bounds.require(field, lease, Duration.ofMillis(100), Duration.ofHours(12), "100ms to 12h");
+    }
 
-public boolean isQueue() { return kind == GroupRecord.Kind.QUEUE; }
+    public boolean isQueue() {
+        return kind == GroupRecord.Kind.QUEUE;
+    }
 
-public GroupSettings asQueue() { return new GroupSettings(GroupRecord.Kind.QUEUE, filter, lease, prefetch, retries); }
+    public GroupSettings asQueue() {
+        return new GroupSettings(GroupRecord.Kind.QUEUE, filter, lease, prefetch, retries);
+    }
 
-public GroupSettings withFilter(String other) { return new GroupSettings(kind, other, lease, prefetch, retries); }
+    public GroupSettings withFilter(String other) {
+        return new GroupSettings(kind, other, lease, prefetch, retries);
+    }
 
-public GroupSettings with(Change change) {
-return new GroupSettings(change.kind.orElse(kind), change.filter.orElse(filter), change.lease.orElse(lease), change.prefetch.orElse(prefetch),
-new RetryPolicy(change.maxAttempts.orElse(retries.maxAttempts()), change.backoff.orElse(retries.backoff()), change.backoffMax.orElse(retries.backoffMax()),
-change.afterLastAttempt.orElse(retries.afterLastAttempt()), change.brakePercent.orElse(retries.brakePercent())));
-}
+    public GroupSettings with(Change change) {
+        return new GroupSettings(
+                change.kind.orElse(kind),
+                change.filter.orElse(filter),
+                change.lease.orElse(lease),
+                change.prefetch.orElse(prefetch),
+                new RetryPolicy(
+                        change.maxAttempts.orElse(retries.maxAttempts()),
+                        change.backoff.orElse(retries.backoff()),
+                        change.backoffMax.orElse(retries.backoffMax()),
+                        change.afterLastAttempt.orElse(retries.afterLastAttempt()),
+                        change.brakePercent.orElse(retries.brakePercent())));
+    }
 
-public void pack(Packer out) { retries.pack(out.add(kind.name()).add(filter).add(lease).add(prefetch)); }
+    public void pack(Packer out) {
+        retries.pack(out.add(kind.name()).add(filter).add(lease).add(prefetch));
+    }
 
-public static GroupSettings unpack(Unpacker in) {
-return new GroupSettings(GroupRecord.Kind.valueOf(in.nextText()), in.nextText(), in.nextSpan(), in.nextInt(), RetryPolicy.unpack(in));
-}
+    public static GroupSettings unpack(Unpacker in) {
+        return new GroupSettings(
+                GroupRecord.Kind.valueOf(in.nextText()),
+                in.nextText(),
+                in.nextSpan(),
+                in.nextInt(),
+                RetryPolicy.unpack(in));
+    }
 }

@@ -1,9 +1,9 @@
 package io.mq.core.message;
 
-import java.util.Optional;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.util.Map;
+import java.util.Optional;
 
 /** The rule for every name that a client chooses: topics, consumer groups, consumer ids. */
 public final class Names {
@@ -36,11 +36,13 @@ public final class Names {
     }
 
     /** The name of the topic whose dead letters a topic of this name has. */
-public static Optional<String> originOfDeadLetters(String topic) {
-return topic.endsWith(DEAD_LETTER_SUFFIX) ? Optional.of(topic.substring(0, topic.length() - DEAD_LETTER_SUFFIX.length())) : Optional.empty();
-}
+    public static Optional<String> originOfDeadLetters(String topic) {
+        return topic.endsWith(DEAD_LETTER_SUFFIX)
+                ? Optional.of(topic.substring(0, topic.length() - DEAD_LETTER_SUFFIX.length()))
+                : Optional.empty();
+    }
 
-private static boolean isValid(String name, int charsMax) {
+    private static boolean isValid(String name, int charsMax) {
         if (name.isEmpty() || name.length() > charsMax || name.equals(".") || name.equals("..")) {
             return false;
         }

@@ -1,10 +1,10 @@
 package io.mq.core.message;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.Collection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -12,67 +12,89 @@ import java.util.function.Consumer;
  * lowest bit, as protobuf's sint64. Texts, bytes and lists have their length before them; a constant is its position in its enum.
  */
 public final class Packer {
-/** Null where bytes are only counted. */
-private final ByteBuffer target;
+    /** Null where bytes are only counted. */
+    private final ByteBuffer target;
 
-private int size;
+    private int size;
 
-public Packer(ByteBuffer target) { this.target = target; }
+    public Packer(ByteBuffer target) {
+        this.target = target;
+    }
 
-public static int sizeOf(Consumer<Packer> fields) {
-Packer counting = new Packer(null);
-fields.accept(counting);
-return counting.size;
-}
+    public static int sizeOf(Consumer<Packer> fields) {
+        Packer counting = new Packer(null);
+        fields.accept(counting);
+        return counting.size;
+    }
 
-public static ByteBuffer pack(Consumer<Packer> fields) {
-ByteBuffer bytes = ByteBuffer.allocate(sizeOf(fields));
-fields.accept(new Packer(bytes));
-return bytes.flip();
-}
+    public static ByteBuffer pack(Consumer<Packer> fields) {
+        ByteBuffer bytes = ByteBuffer.allocate(sizeOf(fields));
+        fields.accept(new Packer(bytes));
+        return bytes.flip();
+    }
 
-public Packer add(long number) {
-long rest = number << 1 ^ number >> 63;
-for (; (rest & ~0x7FL) != 0; rest >>>= 7) { put(rest | 0x80); }
-put(rest);
-return this;
-}
+    public Packer add(long number) {
+        long rest = number << 1 ^ number >> 63;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            put(rest | 0x80);
+        }
+        put(rest);
+        return this;
+    }
 
-private void put(long lowestByte) {
-size++;
-if (target != null) { target.put((byte) lowestByte); }
-}
+    private void put(long lowestByte) {
+        size++;
+        if (target != null) {
+            target.put((byte) lowestByte);
+        }
+    }
 
-public Packer add(boolean flag) { return add(flag ? 1 : 0); }
+    public Packer add(boolean flag) {
+        return add(flag ? 1 : 0);
+    }
 
-public Packer add(Enum<?> constant) { return add(constant.ordinal()); }
+    public Packer add(Enum<?> constant) {
+        return add(constant.ordinal());
+    }
 
-public Packer add(Duration span) { return add(span.toMillis()); }
+    public Packer add(Duration span) {
+        return add(span.toMillis());
+    }
 
-public Packer add(String text) { return add(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))); }
+    public Packer add(String text) {
+        return add(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
 
-public Packer add(ByteBuffer bytes) {
-add(bytes.remaining());
-size += bytes.remaining();
-if (target != null) { target.put(bytes.duplicate()); }
-return this;
-}
+    public Packer add(ByteBuffer bytes) {
+        add(bytes.remaining());
+        size += bytes.remaining();
+        if (target != null) {
+            target.put(bytes.duplicate());
+        }
+        return this;
+    }
 
-public Packer add(PartitionId partition) { return add(partition.topicId()).add(partition.partition()); }
+    public Packer add(PartitionId partition) {
+        return add(partition.topicId()).add(partition.partition());
+    }
 
-public Packer add(QueueId queue) { return add(queue.group()).add(queue.partition()); }
+    public Packer add(QueueId queue) {
+        return add(queue.group()).add(queue.partition());
+    }
 
-public Packer add(Place place) { return add(place.log()).add(place.offset()); }
+    public Packer add(Place place) {
+        return add(place.log()).add(place.offset());
+    }
 
-public <T> Packer addAll(Collection<T> elements, Consumer<T> writer) {
-add(elements.size());
-elements.forEach(writer);
-return this;
-}
+    public <T> Packer addAll(Collection<T> elements, Consumer<T> writer) {
+        add(elements.size());
+        elements.forEach(writer);
+        return this;
+    }
 
-public <T> Packer addOptional(Optional<T> element, Consumer<T> writer) {
-add(element.isPresent());
-element.ifPresent(writer);
-return this;
-}
+    public <T> Packer addOptional(Optional<T> element, Consumer<T> writer) {
+        add(element.isPresent());
+        element.ifPresent(writer);
+        return this;
+    }
 }

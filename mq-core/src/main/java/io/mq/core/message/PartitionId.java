@@ -9,17 +9,25 @@ package io.mq.core.message;
  */
 public record PartitionId(int topicId, int partition) implements Comparable<PartitionId> {
 
-    public PartitionId side(Lane lane) { return new PartitionId(topicId, ~(partition * Lane.MAX + lane.ordinal())); }
+    public PartitionId side(Lane lane) {
+        return new PartitionId(topicId, ~(partition * Lane.MAX + lane.ordinal()));
+    }
 
-public boolean isSide() { return partition < 0; }
+    public boolean isSide() {
+        return partition < 0;
+    }
 
-/** The partition that a side log belongs to; of a partition, itself. */
-public PartitionId main() { return isSide() ? new PartitionId(topicId, ~partition / Lane.MAX) : this; }
+    /** The partition that a side log belongs to; of a partition, itself. */
+    public PartitionId main() {
+        return isSide() ? new PartitionId(topicId, ~partition / Lane.MAX) : this;
+    }
 
-/** {@code 3} for a partition, {@code 3.1} for a side log of it. */
-public String name() { return isSide() ? main().partition + "." + ~partition % Lane.MAX : Integer.toString(partition); }
+    /** {@code 3} for a partition, {@code 3.1} for a side log of it. */
+    public String name() {
+        return isSide() ? main().partition + "." + ~partition % Lane.MAX : Integer.toString(partition);
+    }
 
-@Override
+    @Override
     public int compareTo(PartitionId other) {
         int byTopic = Integer.compare(topicId, other.topicId);
         return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);

@@ -1,5 +1,4 @@
 package io.mq.core.message;
 
-
 /** Where a record is stored: in a partition's log, or in one of its side logs. */
 public record Place(PartitionId log, long offset) {}

@@ -1,5 +1,4 @@
 package io.mq.core.message;
 
-
 /** A partition as one queue group works on it. */
 public record QueueId(String group, PartitionId partition) {}

@@ -1,23 +1,28 @@
 package io.mq.core.message;
 
-import java.util.regex.Pattern;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The name of a message that is not due yet: {@code <topic id>-<partition>.<lane>-<offset in that side log>}. */
 public final class ScheduleId {
-private static final Pattern FORM = Pattern.compile("(\\d{1,9})-(\\d{1,7})\\.([1-5])-(\\d{1,18})");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})-(\\d{1,7})\\.([1-5])-(\\d{1,18})");
 
-private ScheduleId() {}
+    private ScheduleId() {}
 
-public static String of(Place place) { return place.log().topicId() + "-" + place.log().name() + "-" + place.offset(); }
+    public static String of(Place place) {
+        return place.log().topicId() + "-" + place.log().name() + "-" + place.offset();
+    }
 
-/** @throws BrokerException {@link Reason#INVALID_FIELD} */
-public static Place parse(String id) {
-Matcher parts = FORM.matcher(id);
-if (!parts.matches()) { throw Bounds.invalid("schedule_id", "must be as publishing has answered it, such as 7-0.2-15"); }
-PartitionId partition = new PartitionId(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
-return new Place(partition.side(Lane.values()[Integer.parseInt(parts.group(3))]), Long.parseLong(parts.group(4)));
-}
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    public static Place parse(String id) {
+        Matcher parts = FORM.matcher(id);
+        if (!parts.matches()) {
+            throw Bounds.invalid("schedule_id", "must be as publishing has answered it, such as 7-0.2-15");
+        }
+        PartitionId partition = new PartitionId(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
+        return new Place(
+                partition.side(Lane.values()[Integer.parseInt(parts.group(3))]), Long.parseLong(parts.group(4)));
+    }
 }

@@ -1,12 +1,12 @@
 package io.mq.core.message;
 
-import java.util.Optional;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.Arrays;
-import java.time.Instant;
 
 /**
  * A topic as the catalog knows it. Immutable; an alteration makes a new one with the same id.
@@ -60,29 +60,42 @@ public record Topic(
         return new Topic(id, name, partitions, config, segmentBytes, createdAt, shards, newPlacement);
     }
 
+    /** The partitions and all side logs that they may have. */
+    public Stream<PartitionId> logs() {
+        return IntStream.range(0, partitions)
+                .mapToObj(this::partition)
+                .flatMap(partition -> Stream.concat(
+                        Stream.of(partition), Arrays.stream(Lane.values()).map(partition::side)));
+    }
 
-/** The partitions and all side logs that they may have. */
-public Stream<PartitionId> logs() {
-return IntStream.range(0, partitions).mapToObj(this::partition).flatMap(partition -> Stream.concat(Stream.of(partition), Arrays.stream(Lane.values()).map(partition::side)));
-}
+    /**
+     * The partition of this topic that takes the dead letters of another's: the one of the same number, or else any in the same shard.
+     * Empty until this topic is {@link #mirroring} the other.
+     */
+    public Optional<PartitionId> counterpart(Topic origin, int partition) {
+        return partition >= partitions
+                ? Optional.empty()
+                : IntStream.concat(IntStream.of(partition), IntStream.range(0, partitions))
+                        .filter(own -> shardOf(own) == origin.shardOf(partition))
+                        .mapToObj(this::partition)
+                        .findFirst();
+    }
 
-/**
- * The partition of this topic that takes the dead letters of another's: the one of the same number, or else any in the same shard.
- * Empty until this topic is {@link #mirroring} the other.
- */
-public Optional<PartitionId> counterpart(Topic origin, int partition) {
-return partition >= partitions ? Optional.empty() : IntStream.concat(IntStream.of(partition), IntStream.range(0, partitions))
-.filter(own -> shardOf(own) == origin.shardOf(partition)).mapToObj(this::partition).findFirst();
-}
-
-/** This topic with the partitions that it lacks to have a {@link #counterpart} for each of another's. */
-public Topic mirroring(Topic origin) {
-List<Integer> held = new ArrayList<>();
-for (int i = 0; i < Math.max(partitions, origin.partitions); i++) { held.add(i < partitions ? shardOf(i) : origin.shardOf(i)); }
-for (int i = 0; i < origin.partitions; i++) {
-if (!held.contains(origin.shardOf(i))) { held.add(origin.shardOf(i)); }
-}
-Placement mirrored = new Placement(held.stream().map(shard -> List.of(new Placement.Part(0, shard))).toList());
-return new Topic(id, name, held.size(), config, segmentBytes, createdAt, Math.max(shards, origin.shards), mirrored);
-}
+    /** This topic with the partitions that it lacks to have a {@link #counterpart} for each of another's. */
+    public Topic mirroring(Topic origin) {
+        List<Integer> held = new ArrayList<>();
+        for (int i = 0; i < Math.max(partitions, origin.partitions); i++) {
+            held.add(i < partitions ? shardOf(i) : origin.shardOf(i));
+        }
+        for (int i = 0; i < origin.partitions; i++) {
+            if (!held.contains(origin.shardOf(i))) {
+                held.add(origin.shardOf(i));
+            }
+        }
+        Placement mirrored = new Placement(held.stream()
+                .map(shard -> List.of(new Placement.Part(0, shard)))
+                .toList());
+        return new Topic(
+                id, name, held.size(), config, segmentBytes, createdAt, Math.max(shards, origin.shards), mirrored);
+    }
 }

@@ -1,58 +1,84 @@
 package io.mq.core.message;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.function.Supplier;
-import java.util.List;
 import io.mq.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reads what {@link Packer} has written, and a checksum has vouched for. */
 public final class Unpacker {
-private final ByteBuffer source;
+    private final ByteBuffer source;
 
-public Unpacker(ByteBuffer source) { this.source = source; }
+    public Unpacker(ByteBuffer source) {
+        this.source = source;
+    }
 
-public long nextLong() {
-long bits = 0;
-for (int shift = 0; ; shift += 7) {
-byte next = source.get();
-bits |= (next & 0x7FL) << shift;
-if (next >= 0) { return bits >>> 1 ^ -(bits & 1); }
-}
-}
+    public long nextLong() {
+        long bits = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = source.get();
+            bits |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return bits >>> 1 ^ -(bits & 1);
+            }
+        }
+    }
 
-public int nextInt() { return Math.toIntExact(nextLong()); }
+    public int nextInt() {
+        return Math.toIntExact(nextLong());
+    }
 
-public boolean nextFlag() { return nextLong() != 0; }
+    public boolean nextFlag() {
+        return nextLong() != 0;
+    }
 
-public <E extends Enum<E>> E nextOf(E[] constants) { return constants[nextInt()]; }
+    public <E extends Enum<E>> E nextOf(E[] constants) {
+        return constants[nextInt()];
+    }
 
-public Duration nextSpan() { return Duration.ofMillis(nextLong()); }
+    public Duration nextSpan() {
+        return Duration.ofMillis(nextLong());
+    }
 
-public String nextText() { return new String(nextBytes(), StandardCharsets.UTF_8); }
+    public String nextText() {
+        return new String(nextBytes(), StandardCharsets.UTF_8);
+    }
 
-public RecordBatch nextBatch() { return RecordBatch.wrap(ByteBuffer.wrap(nextBytes())); }
+    public RecordBatch nextBatch() {
+        return RecordBatch.wrap(ByteBuffer.wrap(nextBytes()));
+    }
 
-private byte[] nextBytes() {
-byte[] bytes = new byte[nextInt()];
-source.get(bytes);
-return bytes;
-}
+    private byte[] nextBytes() {
+        byte[] bytes = new byte[nextInt()];
+        source.get(bytes);
+        return bytes;
+    }
 
-public PartitionId nextPartition() { return new PartitionId(nextInt(), nextInt()); }
+    public PartitionId nextPartition() {
+        return new PartitionId(nextInt(), nextInt());
+    }
 
-public QueueId nextQueue() { return new QueueId(nextText(), nextPartition()); }
+    public QueueId nextQueue() {
+        return new QueueId(nextText(), nextPartition());
+    }
 
-public Place nextPlace() { return new Place(nextPartition(), nextLong()); }
+    public Place nextPlace() {
+        return new Place(nextPartition(), nextLong());
+    }
 
-public <T> List<T> nextList(Supplier<T> reader) {
-List<T> elements = new ArrayList<>();
-for (int rest = nextInt(); rest > 0; rest--) { elements.add(reader.get()); }
-return elements;
-}
+    public <T> List<T> nextList(Supplier<T> reader) {
+        List<T> elements = new ArrayList<>();
+        for (int rest = nextInt(); rest > 0; rest--) {
+            elements.add(reader.get());
+        }
+        return elements;
+    }
 
-public <T> Optional<T> nextOptional(Supplier<T> reader) { return nextFlag() ? Optional.of(reader.get()) : Optional.empty(); }
+    public <T> Optional<T> nextOptional(Supplier<T> reader) {
+        return nextFlag() ? Optional.of(reader.get()) : Optional.empty();
+    }
 }

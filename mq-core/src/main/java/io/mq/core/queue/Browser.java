@@ -1,75 +1,117 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.PartitionId;
-import io.mq.core.backlog.Backlog;
-import java.util.Comparator;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import io.mq.core.message.DeliveryState;
-import io.mq.core.backlog.Item;
-import java.time.Instant;
-import java.util.Optional;
 import io.mq.batch.Record;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Lists and searches what a queue group has in one topic. For a thread that may wait for the disk. */
 final class Browser {
-/** A page ends after looking at so much, whatever it has found: the thread has others to serve. */
-private static final int LOOKED_AT_MAX = 10_000;
+    /** A page ends after looking at so much, whatever it has found: the thread has others to serve. */
+    private static final int LOOKED_AT_MAX = 10_000;
 
-private static final long LOOKED_AT_BYTES_MAX = 16 << 20;
+    private static final long LOOKED_AT_BYTES_MAX = 16 << 20;
 
-private final QueueContext context;
-private final Explainer explainer;
-private final Topic topic;
-private final String group;
+    private final QueueContext context;
+    private final Explainer explainer;
+    private final Topic topic;
+    private final String group;
 
-Browser(QueueContext context, Dispatchers dispatchers, Topic topic, String group) {
-this.context = context; this.explainer = new Explainer(context, dispatchers, topic, group); this.topic = topic; this.group = group;
-}
+    Browser(QueueContext context, Dispatchers dispatchers, Topic topic, String group) {
+        this.context = context;
+        this.explainer = new Explainer(context, dispatchers, topic, group);
+        this.topic = topic;
+        this.group = group;
+    }
 
-Listing list(Listing.Request request) {
-MessagePlace from = request.from();
-List<ListedMessage> found = new ArrayList<>();
-int left = request.search().isEmpty() ? request.size() : LOOKED_AT_MAX;
-long lookedAtBytes = 0;
-long foundBytes = 0;
-for (Backlog backlog : context.state().backlogs(group, topic)) {
-int partition = backlog.id().partition().partition();
-if (partition < from.partition()) { continue; }
-for (Item item : items(backlog, request.state(), partition == from.partition() ? from.offset() : 0, left + 1)) {
-if (left-- == 0 || found.size() == request.size() || foundBytes > QueueContext.BYTES_MAX || lookedAtBytes > LOOKED_AT_BYTES_MAX) { return Listing.before(found, partition, item.offset()); }
-Optional<ListedMessage> message = show(backlog, item);
-int bytes = message.map(Browser::sizeOf).orElse(0);
-lookedAtBytes += bytes;
-if (message.isPresent() && mentions(message.get(), request.search())) { found.add(message.get()); foundBytes += bytes; }
-}
-}
-return new Listing(found, "");
-}
+    Listing list(Listing.Request request) {
+        MessagePlace from = request.from();
+        List<ListedMessage> found = new ArrayList<>();
+        int left = request.search().isEmpty() ? request.size() : LOOKED_AT_MAX;
+        long lookedAtBytes = 0;
+        long foundBytes = 0;
+        for (Backlog backlog : context.state().backlogs(group, topic)) {
+            int partition = backlog.id().partition().partition();
+            if (partition < from.partition()) {
+                continue;
+            }
+            for (Item item :
+                    items(backlog, request.state(), partition == from.partition() ? from.offset() : 0, left + 1)) {
+                if (left-- == 0
+                        || found.size() == request.size()
+                        || foundBytes > QueueContext.BYTES_MAX
+                        || lookedAtBytes > LOOKED_AT_BYTES_MAX) {
+                    return Listing.before(found, partition, item.offset());
+                }
+                Optional<ListedMessage> message = show(backlog, item);
+                int bytes = message.map(Browser::sizeOf).orElse(0);
+                lookedAtBytes += bytes;
+                if (message.isPresent() && mentions(message.get(), request.search())) {
+                    found.add(message.get());
+                    foundBytes += bytes;
+                }
+            }
+        }
+        return new Listing(found, "");
+    }
 
-private static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
-return backlog.atOnce(() -> Listing.Request.statusesOf(state).stream().flatMap(status -> backlog.list(status, from, max).stream()).sorted(Comparator.comparingLong(Item::offset)).limit(max).toList());
-}
+    private static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
+        return backlog.atOnce(() -> Listing.Request.statusesOf(state).stream()
+                .flatMap(status -> backlog.list(status, from, max).stream())
+                .sorted(Comparator.comparingLong(Item::offset))
+                .limit(max)
+                .toList());
+    }
 
-/** Empty where retention has just taken it. */
-Optional<ListedMessage> show(Backlog backlog, Item item) {
-PartitionId partition = backlog.id().partition();
-Optional<Record> original = item.notes().isEdited() ? context.records().content(topic, new Place(partition, item.offset())).or(() -> item.notes().deadLetter().flatMap(letter -> context.records().content(topic, letter))) : Optional.empty();
-return context.records().content(topic, item.content()).map(record -> new ListedMessage(
-new QueuedRecord(topic, partition.partition(), item.offset(), Instant.ofEpochMilli(item.appendedAt()), record), explainer.explain(backlog, item), original));
-}
+    /** Empty where retention has just taken it. */
+    Optional<ListedMessage> show(Backlog backlog, Item item) {
+        PartitionId partition = backlog.id().partition();
+        Optional<Record> original = item.notes().isEdited()
+                ? context.records()
+                        .content(topic, new Place(partition, item.offset()))
+                        .or(() -> item.notes()
+                                .deadLetter()
+                                .flatMap(letter -> context.records().content(topic, letter)))
+                : Optional.empty();
+        return context.records()
+                .content(topic, item.content())
+                .map(record -> new ListedMessage(
+                        new QueuedRecord(
+                                topic,
+                                partition.partition(),
+                                item.offset(),
+                                Instant.ofEpochMilli(item.appendedAt()),
+                                record),
+                        explainer.explain(backlog, item),
+                        original));
+    }
 
-private static int sizeOf(ListedMessage listed) {
-return listed.message().record().sizeInBytes() + listed.original().map(Record::sizeInBytes).orElse(0) + listed.explanation().text().length();
-}
+    private static int sizeOf(ListedMessage listed) {
+        return listed.message().record().sizeInBytes()
+                + listed.original().map(Record::sizeInBytes).orElse(0)
+                + listed.explanation().text().length();
+    }
 
-private static boolean mentions(ListedMessage listed, String text) {
-Record record = listed.message().record();
-return listed.explanation().reason().contains(text) || record.headers().stream().anyMatch(header -> header.name().contains(text) || header.value().contains(text))
-|| Stream.concat(record.key().stream(), Stream.of(record.payload())).anyMatch(bytes -> StandardCharsets.UTF_8.decode(bytes.duplicate()).toString().contains(text));
-}
+    private static boolean mentions(ListedMessage listed, String text) {
+        Record record = listed.message().record();
+        return listed.explanation().reason().contains(text)
+                || record.headers().stream()
+                        .anyMatch(header ->
+                                header.name().contains(text) || header.value().contains(text))
+                || Stream.concat(record.key().stream(), Stream.of(record.payload()))
+                        .anyMatch(bytes -> StandardCharsets.UTF_8
+                                .decode(bytes.duplicate())
+                                .toString()
+                                .contains(text));
+    }
 }

@@ -1,15 +1,15 @@
 package io.mq.core.queue;
 
 import io.mq.core.error.BrokerException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Executor;
-import java.util.Set;
 import io.mq.core.error.Failures;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Work that the leader of a partition does unasked, one step at a time for each thing.
@@ -17,29 +17,41 @@ import java.lang.System.Logger.Level;
  * <p>Safe for use by any thread; nothing here waits.
  */
 final class Chores {
-private static final Logger LOG = System.getLogger(Chores.class.getName());
-private static final Executor AFTER_REST = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Logger LOG = System.getLogger(Chores.class.getName());
+    private static final Executor AFTER_REST =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
-private final QueueContext context;
-private final Set<Chore> running = ConcurrentHashMap.newKeySet();
+    private final QueueContext context;
+    private final Set<Chore> running = ConcurrentHashMap.newKeySet();
 
-private record Chore(String name, Object subject) {}
+    private record Chore(String name, Object subject) {}
 
-Chores(QueueContext context) { this.context = context; }
+    Chores(QueueContext context) {
+        this.context = context;
+    }
 
-/** @param step runs where it may wait for the disk, and again as long as it answers true */
-void start(String name, Object subject, Supplier<CompletableFuture<Boolean>> step) {
-Chore chore = new Chore(name, subject);
-if (running.add(chore)) { run(chore, step); }
-}
+    /** @param step runs where it may wait for the disk, and again as long as it answers true */
+    void start(String name, Object subject, Supplier<CompletableFuture<Boolean>> step) {
+        Chore chore = new Chore(name, subject);
+        if (running.add(chore)) {
+            run(chore, step);
+        }
+    }
 
-private void run(Chore chore, Supplier<CompletableFuture<Boolean>> step) {
-var unused = context.readAndSubmit(step).whenComplete((goesOn, failure) -> {
-if (failure != null) {
-// Health tells of a full disk, damage or a missing leader already.
-LOG.log(Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING, () -> "The %s of %s is put off".formatted(chore.name, chore.subject), failure);
-AFTER_REST.execute(() -> running.remove(chore));
-} else if (goesOn) { run(chore, step); } else { running.remove(chore); }
-});
-}
+    private void run(Chore chore, Supplier<CompletableFuture<Boolean>> step) {
+        var unused = context.readAndSubmit(step).whenComplete((goesOn, failure) -> {
+            if (failure != null) {
+                // Health tells of a full disk, damage or a missing leader already.
+                LOG.log(
+                        Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
+                        () -> "The %s of %s is put off".formatted(chore.name, chore.subject),
+                        failure);
+                AFTER_REST.execute(() -> running.remove(chore));
+            } else if (goesOn) {
+                run(chore, step);
+            } else {
+                running.remove(chore);
+            }
+        });
+    }
 }

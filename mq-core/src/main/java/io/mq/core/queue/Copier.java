@@ -1,22 +1,22 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.PartitionId;
-import java.util.function.UnaryOperator;
-import io.mq.core.message.Lane;
-import io.mq.core.backlog.Backlog;
-import io.mq.core.command.CopyMessagesCommand;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import io.mq.core.backlog.Item;
-import io.mq.batch.RecordCodec;
-import java.util.Optional;
-import io.mq.core.backlog.Status;
 import io.mq.batch.Record;
+import io.mq.batch.RecordCodec;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
+import io.mq.core.message.Lane;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * Copies records of a queue: to the dead letters, or out of retention's way. It reads them here and puts them into the command, so
@@ -25,41 +25,86 @@ import io.mq.core.command.CopyMessagesCommand.Source;
  * <p>Safe for use by any thread; nothing here waits.
  */
 final class Copier {
-private final QueueContext context;
+    private final QueueContext context;
 
-Copier(QueueContext context) { this.context = context; }
+    Copier(QueueContext context) {
+        this.context = context;
+    }
 
-/** Buries some of those that are dead and not among the dead letters; answers whether there were any. */
-CompletableFuture<Boolean> bury(Topic topic, Backlog backlog) {
-if (backlog.count(Status.UNBURIED) == 0) { return CompletableFuture.completedFuture(false); }
-QueueId queue = backlog.id();
-return context.host().deadLetters(topic).thenCompose(letters -> context.readAndSubmit(() -> copy(topic, queue, Purpose.BURY,
-backlog.list(Status.UNBURIED, 0, QueueContext.MESSAGES_MAX), (item, record) -> DeadLetter.of(record, topic, queue, item), letters, letters.counterpart(topic, queue.partition().partition()).orElseThrow())));
-}
+    /** Buries some of those that are dead and not among the dead letters; answers whether there were any. */
+    CompletableFuture<Boolean> bury(Topic topic, Backlog backlog) {
+        if (backlog.count(Status.UNBURIED) == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        QueueId queue = backlog.id();
+        return context.host()
+                .deadLetters(topic)
+                .thenCompose(letters -> context.readAndSubmit(() -> copy(
+                        topic,
+                        queue,
+                        Purpose.BURY,
+                        backlog.list(Status.UNBURIED, 0, QueueContext.MESSAGES_MAX),
+                        (item, record) -> DeadLetter.of(record, topic, queue, item),
+                        letters,
+                        letters.counterpart(topic, queue.partition().partition())
+                                .orElseThrow())));
+    }
 
-/** Copies some of what keeps a log from starting at an offset; answers whether there was any. */
-CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
-return context.readAndSubmit(() -> copy(topic, backlog.id(), Purpose.KEEP, backlog.needing(log, start, QueueContext.MESSAGES_MAX), (item, record) -> record, topic, backlog.id().partition().side(Lane.KEPT)));
-}
+    /** Copies some of what keeps a log from starting at an offset; answers whether there was any. */
+    CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
+        return context.readAndSubmit(() -> copy(
+                topic,
+                backlog.id(),
+                Purpose.KEEP,
+                backlog.needing(log, start, QueueContext.MESSAGES_MAX),
+                (item, record) -> record,
+                topic,
+                backlog.id().partition().side(Lane.KEPT)));
+    }
 
-/** Answers false where the message has changed since it was looked at. */
-CompletableFuture<Boolean> edit(Topic topic, QueueId queue, Item item, UnaryOperator<Record> change) {
-return context.readAndSubmit(() -> copy(topic, queue, Purpose.EDIT, List.of(item), (same, record) -> change.apply(record), topic, queue.partition().side(Lane.KEPT)));
-}
+    /** Answers false where the message has changed since it was looked at. */
+    CompletableFuture<Boolean> edit(Topic topic, QueueId queue, Item item, UnaryOperator<Record> change) {
+        return context.readAndSubmit(() -> copy(
+                topic,
+                queue,
+                Purpose.EDIT,
+                List.of(item),
+                (same, record) -> change.apply(record),
+                topic,
+                queue.partition().side(Lane.KEPT)));
+    }
 
-private CompletableFuture<Boolean> copy(Topic topic, QueueId queue, Purpose purpose, List<Item> items, BiFunction<Item, Record, Record> copyOf, Topic targetTopic, PartitionId target) {
-List<Source> sources = new ArrayList<>();
-List<Record> copies = new ArrayList<>();
-long bytes = 0;
-for (Item item : items) {
-Optional<Record> copy = context.records().content(topic, item.content()).map(record -> copyOf.apply(item, record));
-if (copy.isEmpty()) { continue; }
-int size = RecordCodec.sizeOf(copy.get());
-bytes += size;
-if (!copies.isEmpty() && bytes > QueueContext.BYTES_MAX) { break; }
-sources.add(new Source(item.offset(), item.content(), size));
-copies.add(copy.get());
-}
-return copies.isEmpty() ? CompletableFuture.completedFuture(false) : context.submit(topic, queue, new CopyMessagesCommand(queue, purpose, sources, target, context.host().storable(targetTopic, target, copies)));
-}
+    private CompletableFuture<Boolean> copy(
+            Topic topic,
+            QueueId queue,
+            Purpose purpose,
+            List<Item> items,
+            BiFunction<Item, Record, Record> copyOf,
+            Topic targetTopic,
+            PartitionId target) {
+        List<Source> sources = new ArrayList<>();
+        List<Record> copies = new ArrayList<>();
+        long bytes = 0;
+        for (Item item : items) {
+            Optional<Record> copy =
+                    context.records().content(topic, item.content()).map(record -> copyOf.apply(item, record));
+            if (copy.isEmpty()) {
+                continue;
+            }
+            int size = RecordCodec.sizeOf(copy.get());
+            bytes += size;
+            if (!copies.isEmpty() && bytes > QueueContext.BYTES_MAX) {
+                break;
+            }
+            sources.add(new Source(item.offset(), item.content(), size));
+            copies.add(copy.get());
+        }
+        return copies.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : context.submit(
+                        topic,
+                        queue,
+                        new CopyMessagesCommand(
+                                queue, purpose, sources, target, context.host().storable(targetTopic, target, copies)));
+    }
 }

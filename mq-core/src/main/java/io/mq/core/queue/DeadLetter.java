@@ -1,31 +1,51 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import io.mq.core.backlog.Item;
-import java.time.Instant;
-import io.mq.batch.Record.Header;
 import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.core.backlog.Item;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import java.time.Instant;
+import java.util.List;
 
 /** A dead letter is the message as it was, with headers that say where it is from and how it has failed. */
 final class DeadLetter {
-private static final String PREFIX = "mq.dead.";
-private static final String REASON = PREFIX + "reason";
+    private static final String PREFIX = "mq.dead.";
+    private static final String REASON = PREFIX + "reason";
 
-private DeadLetter() {}
+    private DeadLetter() {}
 
-static Record of(Record record, Topic topic, QueueId queue, Item item) {
-return record.with(List.of(header("group", queue.group()), header("topic", topic.name()), header("partition", queue.partition().partition()), header("offset", item.offset()),
-header("timestamp", Instant.ofEpochMilli(item.appendedAt())), header("attempts", item.attempts()), header("cause", item.notes().cause().orElseThrow()),
-new Header(REASON, item.notes().reason()), header("at", Instant.ofEpochMilli(item.time()))));
-}
+    static Record of(Record record, Topic topic, QueueId queue, Item item) {
+        return record.with(List.of(
+                header("group", queue.group()),
+                header("topic", topic.name()),
+                header("partition", queue.partition().partition()),
+                header("offset", item.offset()),
+                header("timestamp", Instant.ofEpochMilli(item.appendedAt())),
+                header("attempts", item.attempts()),
+                header("cause", item.notes().cause().orElseThrow()),
+                new Header(REASON, item.notes().reason()),
+                header("at", Instant.ofEpochMilli(item.time()))));
+    }
 
-private static Header header(String name, Object value) { return new Header(PREFIX + name, value.toString()); }
+    private static Header header(String name, Object value) {
+        return new Header(PREFIX + name, value.toString());
+    }
 
-static Record contentOf(Record letter) {
-return new Record(letter.key(), letter.payload(), letter.headers().stream().filter(header -> !header.name().startsWith(PREFIX)).toList());
-}
+    static Record contentOf(Record letter) {
+        return new Record(
+                letter.key(),
+                letter.payload(),
+                letter.headers().stream()
+                        .filter(header -> !header.name().startsWith(PREFIX))
+                        .toList());
+    }
 
-static String reasonOf(Record letter) { return letter.headers().stream().filter(header -> header.name().equals(REASON)).map(Header::value).findAny().orElse(""); }
+    static String reasonOf(Record letter) {
+        return letter.headers().stream()
+                .filter(header -> header.name().equals(REASON))
+                .map(Header::value)
+                .findAny()
+                .orElse("");
+    }
 }

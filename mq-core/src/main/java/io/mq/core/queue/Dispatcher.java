@@ -1,37 +1,36 @@
 package io.mq.core.queue;
 
-import io.mq.core.error.BrokerException;
-import java.util.HashSet;
-import io.mq.core.message.RetryPolicy;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import io.mq.core.error.Failures;
-import java.util.ArrayList;
-import java.util.OptionalLong;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.function.Predicate;
-import io.mq.core.message.GroupSettings;
-import java.util.Set;
-import io.mq.core.command.LeaseCommand;
-import java.util.Collections;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import java.util.LinkedHashSet;
-import io.mq.core.message.Topic;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import io.mq.core.error.Reason;
-import java.util.function.Consumer;
 import io.mq.core.backlog.Backlog.Outlook;
-
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
-import io.mq.core.command.LeaseCommand.Want;
-import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.Appetite;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Has messages of one topic leased to those members of a queue group that wait at this node. It only proposes: the partition's log
@@ -40,163 +39,253 @@ import io.mq.core.queue.Member.Appetite;
  * <p>Any thread may call; everything happens in {@link Turns}.
  */
 final class Dispatcher {
-/** After a lease has failed. */
-private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
+    /** After a lease has failed. */
+    private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
 
-private final QueueContext context;
-private final String group;
-private final Consumer<Member> onLeft;
-private final Turns turns;
+    private final QueueContext context;
+    private final String group;
+    private final Consumer<Member> onLeft;
+    private final Turns turns;
 
-/** Who has waited longest comes first. */
-private final Set<Member> members = new LinkedHashSet<>();
+    /** Who has waited longest comes first. */
+    private final Set<Member> members = new LinkedHashSet<>();
 
-private final Map<Integer, Source> sources = new HashMap<>();
-private Topic topic;
-private int firstPartition;
+    private final Map<Integer, Source> sources = new HashMap<>();
+    private Topic topic;
+    private int firstPartition;
 
-/** A partition, as far as it has had something to give. */
-private static final class Source {
-boolean isBusy;
-OptionalLong failedAt = OptionalLong.empty();
+    /** A partition, as far as it has had something to give. */
+    private static final class Source {
+        boolean isBusy;
+        OptionalLong failedAt = OptionalLong.empty();
 
-/** Since when its first message waits for a member that holds few enough others. */
-OptionalLong crowdedSince = OptionalLong.empty();
-}
+        /** Since when its first message waits for a member that holds few enough others. */
+        OptionalLong crowdedSince = OptionalLong.empty();
+    }
 
-/** @param unread how many more it may take in */
-private record Offer(QueueId queue, Source source, Outlook outlook, int unread) {
-int messages() { return Math.min(outlook.ready() + unread, outlook.allowance()); }
-}
+    /** @param unread how many more it may take in */
+    private record Offer(QueueId queue, Source source, Outlook outlook, int unread) {
+        int messages() {
+            return Math.min(outlook.ready() + unread, outlook.allowance());
+        }
+    }
 
-Dispatcher(QueueContext context, String group, Topic topic, Consumer<Member> onLeft) {
-this.context = context; this.group = group; this.topic = topic; this.onLeft = onLeft;
-this.firstPartition = context.random().nextInt(topic.partitions());
-this.turns = new Turns(context.delivery().executor(), this::step);
-}
+    Dispatcher(QueueContext context, String group, Topic topic, Consumer<Member> onLeft) {
+        this.context = context;
+        this.group = group;
+        this.topic = topic;
+        this.onLeft = onLeft;
+        this.firstPartition = context.random().nextInt(topic.partitions());
+        this.turns = new Turns(context.delivery().executor(), this::step);
+    }
 
-void add(Member member) { turns.execute(() -> members.add(member)); }
+    void add(Member member) {
+        turns.execute(() -> members.add(member));
+    }
 
-/** @param lastWord runs where it was still a member */
-void remove(Member member, Consumer<Topic> lastWord) { turns.execute(() -> removeNow(member, lastWord)); }
+    /** @param lastWord runs where it was still a member */
+    void remove(Member member, Consumer<Topic> lastWord) {
+        turns.execute(() -> removeNow(member, lastWord));
+    }
 
-private void removeNow(Member member, Consumer<Topic> lastWord) {
-if (members.remove(member)) { onLeft.accept(member); lastWord.accept(topic); }
-}
+    private void removeNow(Member member, Consumer<Topic> lastWord) {
+        if (members.remove(member)) {
+            onLeft.accept(member);
+            lastWord.accept(topic);
+        }
+    }
 
-void end(Predicate<Member> which, BrokerException reason) { turns.execute(() -> endNow(which, reason)); }
+    void end(Predicate<Member> which, BrokerException reason) {
+        turns.execute(() -> endNow(which, reason));
+    }
 
-private void endNow(Predicate<Member> which, BrokerException reason) {
-members.stream().filter(which).toList().forEach(member -> removeNow(member, last -> member.end(last, reason)));
-}
+    private void endNow(Predicate<Member> which, BrokerException reason) {
+        members.stream().filter(which).toList().forEach(member -> removeNow(member, last -> member.end(last, reason)));
+    }
 
-void wake() { turns.wake(); }
+    void wake() {
+        turns.wake();
+    }
 
-private long nanoTime() { return context.delivery().nanoClock().getAsLong(); }
+    private long nanoTime() {
+        return context.delivery().nanoClock().getAsLong();
+    }
 
-private void step() {
-try {
-topic = context.state().topic(topic.id()).orElseThrow(() -> BrokerException.notLeading("topic '%s' is not on this node any more; call again".formatted(topic.name())));
-boolean mayComeSoon = serve(context.requireQueue(group));
-members.stream().filter(member -> !member.isServed && !member.idle(topic, mayComeSoon)).toList().forEach(member -> removeNow(member, last -> {}));
-} catch (RuntimeException e) { endNow(member -> true, Failures.refusal(e, "messages cannot be leased")); }
-}
+    private void step() {
+        try {
+            topic = context.state()
+                    .topic(topic.id())
+                    .orElseThrow(() -> BrokerException.notLeading(
+                            "topic '%s' is not on this node any more; call again".formatted(topic.name())));
+            boolean mayComeSoon = serve(context.requireQueue(group));
+            members.stream()
+                    .filter(member -> !member.isServed && !member.idle(topic, mayComeSoon))
+                    .toList()
+                    .forEach(member -> removeNow(member, last -> {}));
+        } catch (RuntimeException e) {
+            endNow(member -> true, Failures.refusal(e, "messages cannot be leased"));
+        }
+    }
 
-/** Answers whether a busy partition has more to give. */
-private boolean serve(GroupSettings settings) {
-List<Offer> offers = offers(settings.retries());
-if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
-List<Appetite> hungry = members.stream().filter(member -> !member.isServed).map(member -> member.appetite(topic)).filter(appetite -> appetite.messages() > 0).collect(Collectors.toCollection(ArrayList::new));
-for (Offer offer : offers) {
-List<Appetite> chosen = offer.source.isBusy || hungry.isEmpty() ? List.of() : choose(offer, hungry, settings);
-if (!chosen.isEmpty()) { lease(offer, chosen, settings.retries()); }
-}
-}
-return offers.stream().anyMatch(offer -> offer.source.isBusy);
-}
+    /** Answers whether a busy partition has more to give. */
+    private boolean serve(GroupSettings settings) {
+        List<Offer> offers = offers(settings.retries());
+        if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
+            List<Appetite> hungry = members.stream()
+                    .filter(member -> !member.isServed)
+                    .map(member -> member.appetite(topic))
+                    .filter(appetite -> appetite.messages() > 0)
+                    .collect(Collectors.toCollection(ArrayList::new));
+            for (Offer offer : offers) {
+                List<Appetite> chosen =
+                        offer.source.isBusy || hungry.isEmpty() ? List.of() : choose(offer, hungry, settings);
+                if (!chosen.isEmpty()) {
+                    lease(offer, chosen, settings.retries());
+                }
+            }
+        }
+        return offers.stream().anyMatch(offer -> offer.source.isBusy);
+    }
 
-/** In turn, but first those whose next message is the hardest to place. */
-private List<Offer> offers(RetryPolicy retries) {
-long now = context.now();
-List<Offer> offers = new ArrayList<>();
-for (int i = 0; i < topic.partitions(); i++) {
-int partition = (firstPartition + i) % topic.partitions();
-context.state().backlog(group, topic, partition).ifPresent(backlog -> {
-Outlook outlook = backlog.outlook(now, retries);
-Source source = sources.computeIfAbsent(partition, first -> new Source());
-Offer offer = new Offer(backlog.id(), source, outlook, context.intake().room(backlog.id(), outlook));
-boolean isResting = source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
-if (!isResting && (offer.messages() > 0 || outlook.isDue())) { offers.add(offer); }
-});
-}
-offers.sort(Comparator.comparingInt(offer -> offer.outlook.heldMax()));
-return offers;
-}
+    /** In turn, but first those whose next message is the hardest to place. */
+    private List<Offer> offers(RetryPolicy retries) {
+        long now = context.now();
+        List<Offer> offers = new ArrayList<>();
+        for (int i = 0; i < topic.partitions(); i++) {
+            int partition = (firstPartition + i) % topic.partitions();
+            context.state().backlog(group, topic, partition).ifPresent(backlog -> {
+                Outlook outlook = backlog.outlook(now, retries);
+                Source source = sources.computeIfAbsent(partition, first -> new Source());
+                Offer offer = new Offer(
+                        backlog.id(), source, outlook, context.intake().room(backlog.id(), outlook));
+                boolean isResting =
+                        source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
+                if (!isResting && (offer.messages() > 0 || outlook.isDue())) {
+                    offers.add(offer);
+                }
+            });
+        }
+        offers.sort(Comparator.comparingInt(offer -> offer.outlook.heldMax()));
+        return offers;
+    }
 
-/** Takes those out of the hungry who are to share the offer, or to hold back for it. */
-private List<Appetite> choose(Offer offer, List<Appetite> hungry, GroupSettings settings) {
-List<Appetite> fitting = hungry.stream().filter(appetite -> appetite.held() < offer.outlook.heldMax()).limit(Math.max(1, Math.min(offer.messages(), QueueContext.MESSAGES_MAX))).toList();
-if (!fitting.isEmpty()) { hungry.removeAll(new HashSet<>(fitting)); return fitting; }
-// One member gets nothing else until it has finished enough. What it holds for a whole lease has not ended it,
-// and is not waited for.
-Appetite nearest = Collections.min(hungry, Comparator.comparingInt(Appetite::held));
-hungry.remove(nearest);
-long since = offer.source.crowdedSince.orElse(nanoTime());
-offer.source.crowdedSince = OptionalLong.of(since);
-boolean isOverdue = nanoTime() - since > Math.min(settings.lease().toNanos(), nearest.member().lease().toNanos());
-return isOverdue && nearest.isNewBatch() ? List.of(nearest.holdingNothing()) : List.of();
-}
+    /** Takes those out of the hungry who are to share the offer, or to hold back for it. */
+    private List<Appetite> choose(Offer offer, List<Appetite> hungry, GroupSettings settings) {
+        List<Appetite> fitting = hungry.stream()
+                .filter(appetite -> appetite.held() < offer.outlook.heldMax())
+                .limit(Math.max(1, Math.min(offer.messages(), QueueContext.MESSAGES_MAX)))
+                .toList();
+        if (!fitting.isEmpty()) {
+            hungry.removeAll(new HashSet<>(fitting));
+            return fitting;
+        }
+        // One member gets nothing else until it has finished enough. What it holds for a whole lease has not ended it,
+        // and is not waited for.
+        Appetite nearest = Collections.min(hungry, Comparator.comparingInt(Appetite::held));
+        hungry.remove(nearest);
+        long since = offer.source.crowdedSince.orElse(nanoTime());
+        offer.source.crowdedSince = OptionalLong.of(since);
+        boolean isOverdue = nanoTime() - since
+                > Math.min(settings.lease().toNanos(), nearest.member().lease().toNanos());
+        return isOverdue && nearest.isNewBatch() ? List.of(nearest.holdingNothing()) : List.of();
+    }
 
-private void lease(Offer offer, List<Appetite> chosen, RetryPolicy retries) {
-List<Want> wants = new ArrayList<>();
-for (Appetite appetite : chosen) {
-Member member = appetite.member();
-// How many are ready is known only once the command is applied, so the last one takes the rest.
-boolean takesAll = wants.size() == chosen.size() - 1;
-int share = takesAll ? appetite.messages() : Math.min(appetite.messages(), offer.messages() / chosen.size());
-Lease lease = new Lease(context.random().nextLong(), member.id, member.request.name(), member.lease().toMillis());
-wants.add(new Want(lease, share, appetite.bytes(), appetite.held(), appetite.isNewBatch(), member.request.takesKeyRuns()));
-member.isServed = true;
-members.remove(member);
-members.add(member);
-}
-offer.source.isBusy = true;
-offer.source.crowdedSince = OptionalLong.empty();
-firstPartition = offer.queue.partition().partition() + 1;
-var unused = submit(offer, wants, retries).whenCompleteAsync((granted, failure) -> {
-offer.source.isBusy = false;
-chosen.forEach(appetite -> appetite.member().isServed = false);
-if (failure == null) {
-for (int i = 0; i < wants.size(); i++) { hand(chosen.get(i).member(), new Parcel.Share(offer.queue, wants.get(i).lease().id(), granted.get(i))); }
-} else { failed(offer, chosen, wants, Failures.refusal(failure, "messages cannot be leased")); }
-}, turns);
-}
+    private void lease(Offer offer, List<Appetite> chosen, RetryPolicy retries) {
+        List<Want> wants = new ArrayList<>();
+        for (Appetite appetite : chosen) {
+            Member member = appetite.member();
+            // How many are ready is known only once the command is applied, so the last one takes the rest.
+            boolean takesAll = wants.size() == chosen.size() - 1;
+            int share =
+                    takesAll ? appetite.messages() : Math.min(appetite.messages(), offer.messages() / chosen.size());
+            Lease lease = new Lease(
+                    context.random().nextLong(),
+                    member.id,
+                    member.request.name(),
+                    member.lease().toMillis());
+            wants.add(new Want(
+                    lease,
+                    share,
+                    appetite.bytes(),
+                    appetite.held(),
+                    appetite.isNewBatch(),
+                    member.request.takesKeyRuns()));
+            member.isServed = true;
+            members.remove(member);
+            members.add(member);
+        }
+        offer.source.isBusy = true;
+        offer.source.crowdedSince = OptionalLong.empty();
+        firstPartition = offer.queue.partition().partition() + 1;
+        var unused = submit(offer, wants, retries)
+                .whenCompleteAsync(
+                        (granted, failure) -> {
+                            offer.source.isBusy = false;
+                            chosen.forEach(appetite -> appetite.member().isServed = false);
+                            if (failure == null) {
+                                for (int i = 0; i < wants.size(); i++) {
+                                    hand(
+                                            chosen.get(i).member(),
+                                            new Parcel.Share(
+                                                    offer.queue,
+                                                    wants.get(i).lease().id(),
+                                                    granted.get(i)));
+                                }
+                            } else {
+                                failed(offer, chosen, wants, Failures.refusal(failure, "messages cannot be leased"));
+                            }
+                        },
+                        turns);
+    }
 
-private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<Want> wants, RetryPolicy retries) {
-try {
-boolean isShort = offer.unread > 0 && offer.outlook.ready() < wants.stream().mapToInt(Want::messagesMax).sum();
-Admission admission = isShort ? context.intake().read(topic, offer.queue, offer.outlook.next(), offer.unread) : Admission.NONE;
-return context.submit(topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, wants));
-} catch (BrokerException e) { return CompletableFuture.failedFuture(e); }
-}
+    private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<Want> wants, RetryPolicy retries) {
+        try {
+            boolean isShort = offer.unread > 0
+                    && offer.outlook.ready()
+                            < wants.stream().mapToInt(Want::messagesMax).sum();
+            Admission admission = isShort
+                    ? context.intake().read(topic, offer.queue, offer.outlook.next(), offer.unread)
+                    : Admission.NONE;
+            return context.submit(
+                    topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, wants));
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
 
-private void hand(Member member, Parcel.Share share) {
-if (members.contains(member)) { member.leased(topic, share); } else { context.settleUnanswered(topic, share.queue(), share.released()); }
-}
+    private void hand(Member member, Parcel.Share share) {
+        if (members.contains(member)) {
+            member.leased(topic, share);
+        } else {
+            context.settleUnanswered(topic, share.queue(), share.released());
+        }
+    }
 
-private void failed(Offer offer, List<Appetite> chosen, List<Want> wants, BrokerException reason) {
-offer.source.failedAt = OptionalLong.of(nanoTime());
-boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
-chosen.forEach(appetite -> appetite.member().missed(isInDoubt ? BrokerException.notLeading("the leader has changed; ask again") : reason));
-if (isInDoubt) {
-Set<Lease> leases = wants.stream().map(Want::lease).collect(Collectors.toSet());
-var unused = context.host().caughtUp().whenCompleteAsync((done, failure) -> releaseUnheard(offer.queue, leases), turns);
-}
-}
+    private void failed(Offer offer, List<Appetite> chosen, List<Want> wants, BrokerException reason) {
+        offer.source.failedAt = OptionalLong.of(nanoTime());
+        boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
+        chosen.forEach(appetite -> appetite.member()
+                .missed(isInDoubt ? BrokerException.notLeading("the leader has changed; ask again") : reason));
+        if (isInDoubt) {
+            Set<Lease> leases = wants.stream().map(Want::lease).collect(Collectors.toSet());
+            var unused = context.host()
+                    .caughtUp()
+                    .whenCompleteAsync((done, failure) -> releaseUnheard(offer.queue, leases), turns);
+        }
+    }
 
-/** Nobody has got these, and left alone they would wait for a lease's time and lose an attempt. */
-private void releaseUnheard(QueueId queue, Set<Lease> leases) {
-context.state().backlog(group, topic, queue.partition().partition()).ifPresent(backlog -> context.settleUnanswered(topic, queue,
-backlog.leasedUnder(leases::contains).stream().map(item -> new Verdict(item.offset(), item.lease().orElseThrow().id(), Verb.RELEASE)).toList()));
-}
+    /** Nobody has got these, and left alone they would wait for a lease's time and lose an attempt. */
+    private void releaseUnheard(QueueId queue, Set<Lease> leases) {
+        context.state()
+                .backlog(group, topic, queue.partition().partition())
+                .ifPresent(backlog -> context.settleUnanswered(
+                        topic,
+                        queue,
+                        backlog.leasedUnder(leases::contains).stream()
+                                .map(item -> new Verdict(
+                                        item.offset(),
+                                        item.lease().orElseThrow().id(),
+                                        Verb.RELEASE))
+                                .toList()));
+    }
 }

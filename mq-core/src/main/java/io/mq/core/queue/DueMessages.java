@@ -1,24 +1,24 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.Expiry;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.state.Timetable;
-import java.util.Comparator;
-import io.mq.core.command.StoreDueTimesCommand;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
+import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import java.nio.ByteBuffer;
+import io.mq.core.command.StoreDueTimesCommand;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.UnscheduleCommand.NextDue;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
+import io.mq.core.state.Timetable;
+import io.mq.core.state.Timetable.PageView;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import io.mq.core.command.UnscheduleCommand.NextDue;
-import io.mq.core.state.Timetable.PageView;
-import io.mq.batch.Record;
-import io.mq.core.message.Place;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One step of a partition's schedule: the earliest messages that are due join the partition, by due time and then in the order in
@@ -27,88 +27,126 @@ import io.mq.core.message.Place;
  * <p>For one use, on a thread that may wait for the disk.
  */
 final class DueMessages {
-/** Of due times that are stored in one step. */
-private static final int PAGES_MAX = 64;
+    /** Of due times that are stored in one step. */
+    private static final int PAGES_MAX = 64;
 
-private final QueueContext context;
-private final Topic topic;
-private final PartitionId partition;
-private final long now;
+    private final QueueContext context;
+    private final Topic topic;
+    private final PartitionId partition;
+    private final long now;
 
-/** The side logs of longer delays have lower numbers, and their messages were scheduled earlier. */
-private final PriorityQueue<Cursor> earliestFirst = new PriorityQueue<>(Comparator.<Cursor>comparingLong(Cursor::dueAt).thenComparing(cursor -> cursor.page.log()).thenComparingLong(cursor -> cursor.page.number()));
+    /** The side logs of longer delays have lower numbers, and their messages were scheduled earlier. */
+    private final PriorityQueue<Cursor> earliestFirst =
+            new PriorityQueue<>(Comparator.<Cursor>comparingLong(Cursor::dueAt)
+                    .thenComparing(cursor -> cursor.page.log())
+                    .thenComparingLong(cursor -> cursor.page.number()));
 
-private final List<Cursor> opened = new ArrayList<>();
-private final List<Place> places = new ArrayList<>();
-private final List<Record> records = new ArrayList<>();
-private long bytes;
+    private final List<Cursor> opened = new ArrayList<>();
+    private final List<Place> places = new ArrayList<>();
+    private final List<Record> records = new ArrayList<>();
+    private long bytes;
 
-/** Goes through the waiting messages of one page by due time. */
-private static final class Cursor {
-final PageView page;
+    /** Goes through the waiting messages of one page by due time. */
+    private static final class Cursor {
+        final PageView page;
 
-/** Null until the page is read. */
-long[] dueTimes;
+        /** Null until the page is read. */
+        long[] dueTimes;
 
-/** Of the earliest that waits; negative where none does. */
-int position = -1;
+        /** Of the earliest that waits; negative where none does. */
+        int position = -1;
 
-Cursor(PageView page) { this.page = page; }
+        Cursor(PageView page) {
+            this.page = page;
+        }
 
-long dueAt() {
-if (dueTimes == null) { return page.nextDue(); }
-return position < 0 ? Expiry.NEVER : dueTimes[position];
-}
+        long dueAt() {
+            if (dueTimes == null) {
+                return page.nextDue();
+            }
+            return position < 0 ? Expiry.NEVER : dueTimes[position];
+        }
 
-void findEarliest() { position = page.waiting().stream().reduce((one, later) -> dueTimes[later] < dueTimes[one] ? later : one).orElse(-1); }
-}
+        void findEarliest() {
+            position = page.waiting().stream()
+                    .reduce((one, later) -> dueTimes[later] < dueTimes[one] ? later : one)
+                    .orElse(-1);
+        }
+    }
 
-DueMessages(QueueContext context, Topic topic, PartitionId partition) { this.context = context; this.topic = topic; this.partition = partition; this.now = context.now(); }
+    DueMessages(QueueContext context, Topic topic, PartitionId partition) {
+        this.context = context;
+        this.topic = topic;
+        this.partition = partition;
+        this.now = context.now();
+    }
 
-/** Answers whether another step may have something to do. */
-CompletableFuture<Boolean> publish() {
-List<CompletableFuture<Boolean>> commands = new ArrayList<>();
-for (Timetable timetable : context.state().timetables(topic, partition.partition())) {
-timetable.full(PAGES_MAX).forEach(page -> commands.add(store(page)));
-timetable.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
-}
-gather();
-if (!opened.isEmpty()) {
-List<NextDue> pages = opened.stream().filter(cursor -> cursor.page.stored().isPresent()).map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), cursor.dueAt())).toList();
-Optional<RecordBatch> batch = records.isEmpty() ? Optional.empty() : Optional.of(context.host().storable(topic, partition, records));
-commands.add(context.host().submit(topic, partition.partition(), new UnscheduleCommand(partition, places, batch, pages)));
-}
-return QueueContext.all(commands).thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));
-}
+    /** Answers whether another step may have something to do. */
+    CompletableFuture<Boolean> publish() {
+        List<CompletableFuture<Boolean>> commands = new ArrayList<>();
+        for (Timetable timetable : context.state().timetables(topic, partition.partition())) {
+            timetable.full(PAGES_MAX).forEach(page -> commands.add(store(page)));
+            timetable.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
+        }
+        gather();
+        if (!opened.isEmpty()) {
+            List<NextDue> pages = opened.stream()
+                    .filter(cursor -> cursor.page.stored().isPresent())
+                    .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), cursor.dueAt()))
+                    .toList();
+            Optional<RecordBatch> batch = records.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(context.host().storable(topic, partition, records));
+            commands.add(context.host()
+                    .submit(topic, partition.partition(), new UnscheduleCommand(partition, places, batch, pages)));
+        }
+        return QueueContext.all(commands)
+                .thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));
+    }
 
-private CompletableFuture<Boolean> store(PageView page) {
-RecordBatch batch = context.host().storable(topic, page.log(), List.of(new Record(Optional.empty(), page.dueTimes(), List.of())));
-return context.host().submit(topic, partition.partition(), new StoreDueTimesCommand(page.log(), page.number(), batch));
-}
+    private CompletableFuture<Boolean> store(PageView page) {
+        RecordBatch batch = context.host()
+                .storable(topic, page.log(), List.of(new Record(Optional.empty(), page.dueTimes(), List.of())));
+        return context.host()
+                .submit(topic, partition.partition(), new StoreDueTimesCommand(page.log(), page.number(), batch));
+    }
 
-private void gather() {
-while (!earliestFirst.isEmpty() && earliestFirst.element().dueAt() <= now && places.size() < QueueContext.MESSAGES_MAX && opened.size() <= 4 * PAGES_MAX) {
-Cursor cursor = earliestFirst.remove();
-if (cursor.dueTimes == null) { open(cursor); } else if (!tryTake(cursor)) { return; }
-cursor.findEarliest();
-earliestFirst.add(cursor);
-}
-}
+    private void gather() {
+        while (!earliestFirst.isEmpty()
+                && earliestFirst.element().dueAt() <= now
+                && places.size() < QueueContext.MESSAGES_MAX
+                && opened.size() <= 4 * PAGES_MAX) {
+            Cursor cursor = earliestFirst.remove();
+            if (cursor.dueTimes == null) {
+                open(cursor);
+            } else if (!tryTake(cursor)) {
+                return;
+            }
+            cursor.findEarliest();
+            earliestFirst.add(cursor);
+        }
+    }
 
-private void open(Cursor cursor) {
-ByteBuffer packed = cursor.page.stored().map(place -> context.records().find(place).orElseThrow().record().payload()).orElse(cursor.page.dueTimes());
-cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
-opened.add(cursor);
-}
+    private void open(Cursor cursor) {
+        ByteBuffer packed = cursor.page
+                .stored()
+                .map(place ->
+                        context.records().find(place).orElseThrow().record().payload())
+                .orElse(cursor.page.dueTimes());
+        cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
+        opened.add(cursor);
+    }
 
-private boolean tryTake(Cursor cursor) {
-Place place = cursor.page.place(cursor.position);
-Optional<StoredRecords.Stored> stored = context.records().find(place);
-bytes += stored.map(StoredRecords.Stored::bytes).orElse(0);
-if (!records.isEmpty() && bytes > QueueContext.BYTES_MAX) { return false; }
-stored.map(StoredRecords.Stored::record).ifPresent(records::add);
-places.add(place);
-cursor.page.waiting().clear(cursor.position);
-return true;
-}
+    private boolean tryTake(Cursor cursor) {
+        Place place = cursor.page.place(cursor.position);
+        Optional<StoredRecords.Stored> stored = context.records().find(place);
+        bytes += stored.map(StoredRecords.Stored::bytes).orElse(0);
+        if (!records.isEmpty() && bytes > QueueContext.BYTES_MAX) {
+            return false;
+        }
+        stored.map(StoredRecords.Stored::record).ifPresent(records::add);
+        places.add(place);
+        cursor.page.waiting().clear(cursor.position);
+        return true;
+    }
 }

@@ -1,132 +1,247 @@
 package io.mq.core.queue;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.storage.SegmentLog;
-import io.mq.core.state.GroupOffset;
-import io.mq.core.message.Names;
-import io.mq.core.delivery.MemberDescription;
-import io.mq.core.message.DeliveryState;
-import java.util.Optional;
-import io.mq.core.message.Expiry;
 import io.mq.core.backlog.Backlog;
-import java.util.function.Supplier;
-import java.util.List;
-import java.time.Instant;
-import io.mq.core.message.Topic;
-import java.util.Map;
-import io.mq.core.state.Catalog;
-import io.mq.core.error.Reason;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.message.Place;
 import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Names;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.storage.SegmentLog;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Says why a message of a topic was or was not delivered to a group. For a thread that may wait for the disk. */
 final class Explainer {
-private final QueueContext context;
-private final Dispatchers dispatchers;
-private final Topic topic;
-private final String group;
+    private final QueueContext context;
+    private final Dispatchers dispatchers;
+    private final Topic topic;
+    private final String group;
 
-Explainer(QueueContext context, Dispatchers dispatchers, Topic topic, String group) { this.context = context; this.dispatchers = dispatchers; this.topic = topic; this.group = group; }
+    Explainer(QueueContext context, Dispatchers dispatchers, Topic topic, String group) {
+        this.context = context;
+        this.dispatchers = dispatchers;
+        this.topic = topic;
+        this.group = group;
+    }
 
-/** @param readers the members of a log group */
-Explanation explain(MessagePlace message, List<MemberDescription> readers) {
-Place place = new Place(Catalog.require(topic, message.partition()), message.offset());
-SegmentLog log = context.state().requireLog(topic, place.log());
-if (place.offset() < 0 || place.offset() >= log.end()) {
-throw BrokerException.of(Reason.OFFSET_OUT_OF_RANGE, "no message has offset %d: the next one of the partition gets %d. A scheduled message has none before it is due".formatted(place.offset(), log.end()),
-Map.of("start", Long.toString(log.start()), "end", Long.toString(log.end())));
-}
-Optional<GroupOffset> committed = context.state().offset(group, place.log());
-if (committed.isEmpty()) { return unlessPassedOver(place, () -> Explanation.of(DeliveryState.READY, "The message is stored, and the group has not begun to read this partition.")); }
-if (!context.state().settings(group).isQueue()) { return inLog(place, committed.get(), readers); }
-Backlog backlog = context.state().backlog(group, topic, message.partition()).orElseThrow();
-if (place.offset() >= backlog.next()) { return unlessPassedOver(place, () -> Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog))); }
-return backlog.find(place.offset()).map(item -> explain(backlog, item)).or(() -> backlog.endOf(place.offset()).map(this::ended))
-.orElseGet(() -> unlessFiltered(place, "The group is done with the message. Whether it was acknowledged, skipped or expired is not kept that far back."));
-}
+    /** @param readers the members of a log group */
+    Explanation explain(MessagePlace message, List<MemberDescription> readers) {
+        Place place = new Place(Catalog.require(topic, message.partition()), message.offset());
+        SegmentLog log = context.state().requireLog(topic, place.log());
+        if (place.offset() < 0 || place.offset() >= log.end()) {
+            throw BrokerException.of(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    "no message has offset %d: the next one of the partition gets %d. A scheduled message has none before it is due"
+                            .formatted(place.offset(), log.end()),
+                    Map.of("start", Long.toString(log.start()), "end", Long.toString(log.end())));
+        }
+        Optional<GroupOffset> committed = context.state().offset(group, place.log());
+        if (committed.isEmpty()) {
+            return unlessPassedOver(
+                    place,
+                    () -> Explanation.of(
+                            DeliveryState.READY,
+                            "The message is stored, and the group has not begun to read this partition."));
+        }
+        if (!context.state().settings(group).isQueue()) {
+            return inLog(place, committed.get(), readers);
+        }
+        Backlog backlog =
+                context.state().backlog(group, topic, message.partition()).orElseThrow();
+        if (place.offset() >= backlog.next()) {
+            return unlessPassedOver(
+                    place, () -> Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog)));
+        }
+        return backlog.find(place.offset())
+                .map(item -> explain(backlog, item))
+                .or(() -> backlog.endOf(place.offset()).map(this::ended))
+                .orElseGet(
+                        () -> unlessFiltered(
+                                place,
+                                "The group is done with the message. Whether it was acknowledged, skipped or expired is not kept that far back."));
+    }
 
-private Explanation inLog(Place place, GroupOffset committed, List<MemberDescription> readers) {
-if (place.offset() < committed.offset()) {
-return committed.isCommitted() ? unlessFiltered(place, "The group is past the message: a commit or a seek took it to offset %d at %s.".formatted(committed.offset(), committed.committedAt())) : ended(DeliveryState.SKIPPED);
-}
-int partition = place.log().partition();
-return unlessPassedOver(place, () -> readers.stream().filter(reader -> reader.topic().equals(topic.name()) && reader.positions().containsKey(partition)).findAny()
-.map(owner -> atOwner(place.offset(), owner.consumerId(), owner.positions().get(partition)))
-.orElseGet(() -> Explanation.of(DeliveryState.READY, "The message is ready, and no member of the group reads its partition.")));
-}
+    private Explanation inLog(Place place, GroupOffset committed, List<MemberDescription> readers) {
+        if (place.offset() < committed.offset()) {
+            return committed.isCommitted()
+                    ? unlessFiltered(
+                            place,
+                            "The group is past the message: a commit or a seek took it to offset %d at %s."
+                                    .formatted(committed.offset(), committed.committedAt()))
+                    : ended(DeliveryState.SKIPPED);
+        }
+        int partition = place.log().partition();
+        return unlessPassedOver(
+                place,
+                () -> readers.stream()
+                        .filter(reader -> reader.topic().equals(topic.name())
+                                && reader.positions().containsKey(partition))
+                        .findAny()
+                        .map(owner -> atOwner(
+                                place.offset(),
+                                owner.consumerId(),
+                                owner.positions().get(partition)))
+                        .orElseGet(() -> Explanation.of(
+                                DeliveryState.READY,
+                                "The message is ready, and no member of the group reads its partition.")));
+    }
 
-private static Explanation atOwner(long offset, String owner, long position) {
-return offset < position ? Explanation.of(DeliveryState.LEASED, "The message was sent to '%s', which has not committed it.".formatted(owner), Optional.of(owner))
-: Explanation.of(DeliveryState.READY, "The message is ready. '%s' reads its partition and is at offset %d; if that does not move, it takes nothing or gives no credit.".formatted(owner, position));
-}
+    private static Explanation atOwner(long offset, String owner, long position) {
+        return offset < position
+                ? Explanation.of(
+                        DeliveryState.LEASED,
+                        "The message was sent to '%s', which has not committed it.".formatted(owner),
+                        Optional.of(owner))
+                : Explanation.of(
+                        DeliveryState.READY,
+                        "The message is ready. '%s' reads its partition and is at offset %d; if that does not move, it takes nothing or gives no credit."
+                                .formatted(owner, position));
+    }
 
-/** For a message that the group has yet to come to. */
-private Explanation unlessPassedOver(Place place, Supplier<Explanation> waiting) {
-if (place.offset() < context.state().requireLog(topic, place.log()).start()) { return ended(DeliveryState.REMOVED); }
-Optional<Stored> stored = context.records().find(place);
-if (stored.isEmpty()) { return Explanation.of(DeliveryState.FILTERED, "Nobody can read what the message's producer sent, so it is passed over."); }
-if (isFiltered(stored.get())) { return ended(DeliveryState.FILTERED); }
-return Expiry.of(topic, stored.get().record(), stored.get().appendedAt()) <= context.now() ? ended(DeliveryState.EXPIRED) : waiting.get();
-}
+    /** For a message that the group has yet to come to. */
+    private Explanation unlessPassedOver(Place place, Supplier<Explanation> waiting) {
+        if (place.offset() < context.state().requireLog(topic, place.log()).start()) {
+            return ended(DeliveryState.REMOVED);
+        }
+        Optional<Stored> stored = context.records().find(place);
+        if (stored.isEmpty()) {
+            return Explanation.of(
+                    DeliveryState.FILTERED, "Nobody can read what the message's producer sent, so it is passed over.");
+        }
+        if (isFiltered(stored.get())) {
+            return ended(DeliveryState.FILTERED);
+        }
+        return Expiry.of(topic, stored.get().record(), stored.get().appendedAt()) <= context.now()
+                ? ended(DeliveryState.EXPIRED)
+                : waiting.get();
+    }
 
-private Explanation unlessFiltered(Place place, String done) {
-return context.records().find(place).filter(this::isFiltered).isPresent() ? ended(DeliveryState.FILTERED) : Explanation.of(DeliveryState.DONE, done);
-}
+    private Explanation unlessFiltered(Place place, String done) {
+        return context.records().find(place).filter(this::isFiltered).isPresent()
+                ? ended(DeliveryState.FILTERED)
+                : Explanation.of(DeliveryState.DONE, done);
+    }
 
-private boolean isFiltered(Stored stored) { return !context.state().filter(group).matches(stored.record(), stored.appendedAt(), 1); }
+    private boolean isFiltered(Stored stored) {
+        return !context.state().filter(group).matches(stored.record(), stored.appendedAt(), 1);
+    }
 
-private Explanation ended(DeliveryState end) {
-return Explanation.of(end, switch (end) {
-case DONE -> "The message was delivered and acknowledged.";
-case FILTERED -> "The message does not pass the group's filter, or did not when the group came to it. The filter is: " + context.state().filter(group).text();
-case EXPIRED -> "The message has expired: its time to live ended before the group was done with it.";
-case SKIPPED -> "The message was skipped: by a seek, by hand, or because the group began after it.";
-case REMOVED -> "Retention took the message before the group had it. A longer retention prevents that, or for queue groups the topic's keep_unsettled.";
-case DEAD -> "The message is dead, and its dead letter is not kept any more.";
-case READY, LEASED, DELAYED, BLOCKED, PARKED -> throw new IllegalArgumentException(end + " is no end");
-});
-}
+    private Explanation ended(DeliveryState end) {
+        return Explanation.of(
+                end,
+                switch (end) {
+                    case DONE -> "The message was delivered and acknowledged.";
+                    case FILTERED ->
+                        "The message does not pass the group's filter, or did not when the group came to it. The filter is: "
+                                + context.state().filter(group).text();
+                    case EXPIRED ->
+                        "The message has expired: its time to live ended before the group was done with it.";
+                    case SKIPPED -> "The message was skipped: by a seek, by hand, or because the group began after it.";
+                    case REMOVED ->
+                        "Retention took the message before the group had it. A longer retention prevents that, or for queue groups the topic's keep_unsettled.";
+                    case DEAD -> "The message is dead, and its dead letter is not kept any more.";
+                    case READY, LEASED, DELAYED, BLOCKED, PARKED ->
+                        throw new IllegalArgumentException(end + " is no end");
+                });
+    }
 
-Explanation explain(Backlog backlog, Item item) {
-Status status = item.status();
-Optional<Place> letter = item.notes().deadLetter().filter(place -> status == Status.BURIED);
-String reason = letter.flatMap(context.records()::find).map(stored -> DeadLetter.reasonOf(stored.record())).orElse(item.notes().reason());
-Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
-return new Explanation(status.shown(), text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer said: " + reason), item.attempts(),
-item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId), time.filter(until -> status == Status.LEASED || status == Status.DELAYED), time.filter(since -> status.isSetAside()),
-item.behind(), item.notes().cause(), reason, letter.map(place -> new MessagePlace(place.log().partition(), place.offset())));
-}
+    Explanation explain(Backlog backlog, Item item) {
+        Status status = item.status();
+        Optional<Place> letter = item.notes().deadLetter().filter(place -> status == Status.BURIED);
+        String reason = letter.flatMap(context.records()::find)
+                .map(stored -> DeadLetter.reasonOf(stored.record()))
+                .orElse(item.notes().reason());
+        Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
+        return new Explanation(
+                status.shown(),
+                text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer said: " + reason),
+                item.attempts(),
+                item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
+                time.filter(until -> status == Status.LEASED || status == Status.DELAYED),
+                time.filter(since -> status.isSetAside()),
+                item.behind(),
+                item.notes().cause(),
+                reason,
+                letter.map(place -> new MessagePlace(place.log().partition(), place.offset())));
+    }
 
-private String text(Backlog backlog, Item item, Instant time) {
-String attempt = "attempt %d of %d".formatted(item.attempts() + 1, context.state().settings(group).retries().maxAttempts());
-return switch (item.status()) {
-case READY -> "The message is ready for %s%s. %s".formatted(attempt, item.lease().map(lease -> ", since its lease to '%s' has expired".formatted(lease.consumerId())).orElse(""), whyNotYet(backlog));
-case LEASED -> "The message is leased to '%s' until %s, for %s.".formatted(item.lease().orElseThrow().consumerId(), time, attempt);
-case DELAYED -> "The message is delayed until %s, for %s.".formatted(time, attempt);
-case BLOCKED -> "The message waits behind offset %d of the same key, which is %s.".formatted(item.behind().getAsLong(),
-backlog.find(item.behind().getAsLong()).map(blocker -> blocker.status().shown()).orElse(DeliveryState.DONE));
-case PARKED -> "The message has been parked since %s: %s. Later ones of its key wait until it is freed, redriven or skipped.".formatted(time, failure(item));
-case UNBURIED, BURIED -> "The message has been dead since %s: %s. It %s '%s%s', and a redrive hands it to the group again.".formatted(time, failure(item),
-item.status() == Status.BURIED ? "is in" : "has yet to be written to", topic.name(), Names.DEAD_LETTER_SUFFIX);
-};
-}
+    private String text(Backlog backlog, Item item, Instant time) {
+        String attempt = "attempt %d of %d"
+                .formatted(
+                        item.attempts() + 1,
+                        context.state().settings(group).retries().maxAttempts());
+        return switch (item.status()) {
+            case READY ->
+                "The message is ready for %s%s. %s"
+                        .formatted(
+                                attempt,
+                                item.lease()
+                                        .map(lease ->
+                                                ", since its lease to '%s' has expired".formatted(lease.consumerId()))
+                                        .orElse(""),
+                                whyNotYet(backlog));
+            case LEASED ->
+                "The message is leased to '%s' until %s, for %s."
+                        .formatted(item.lease().orElseThrow().consumerId(), time, attempt);
+            case DELAYED -> "The message is delayed until %s, for %s.".formatted(time, attempt);
+            case BLOCKED ->
+                "The message waits behind offset %d of the same key, which is %s."
+                        .formatted(
+                                item.behind().getAsLong(),
+                                backlog.find(item.behind().getAsLong())
+                                        .map(blocker -> blocker.status().shown())
+                                        .orElse(DeliveryState.DONE));
+            case PARKED ->
+                "The message has been parked since %s: %s. Later ones of its key wait until it is freed, redriven or skipped."
+                        .formatted(time, failure(item));
+            case UNBURIED, BURIED ->
+                "The message has been dead since %s: %s. It %s '%s%s', and a redrive hands it to the group again."
+                        .formatted(
+                                time,
+                                failure(item),
+                                item.status() == Status.BURIED ? "is in" : "has yet to be written to",
+                                topic.name(),
+                                Names.DEAD_LETTER_SUFFIX);
+        };
+    }
 
-private static String failure(Item item) {
-return item.notes().cause().map(cause -> switch (cause) {
-case REJECTED -> "its consumer rejected it";
-case ATTEMPTS_EXHAUSTED -> "attempt %d, its last, has failed".formatted(item.attempts());
-case LEASE_EXPIRED -> "the lease of attempt %d, its last, has expired".formatted(item.attempts());
-}).orElse("its consumer asked for that");
-}
+    private static String failure(Item item) {
+        return item.notes()
+                .cause()
+                .map(cause -> switch (cause) {
+                    case REJECTED -> "its consumer rejected it";
+                    case ATTEMPTS_EXHAUSTED -> "attempt %d, its last, has failed".formatted(item.attempts());
+                    case LEASE_EXPIRED -> "the lease of attempt %d, its last, has expired".formatted(item.attempts());
+                })
+                .orElse("its consumer asked for that");
+    }
 
-private String whyNotYet(Backlog backlog) {
-List<Membership> streams = dispatchers.streams(group).filter(stream -> stream.request.topic().equals(topic.name())).toList();
-return Pauses.of(context, topic, backlog).map(pause -> "But " + pause + ".").orElseGet(() -> {
-if (streams.isEmpty()) { return "No worker is connected; a receive gets it after those before it."; }
-return streams.stream().anyMatch(Membership::hasRoom) ? "It is delivered after those before it." : "The connected workers have no credit left, or hold as many as they may.";
-});
-}
+    private String whyNotYet(Backlog backlog) {
+        List<Membership> streams = dispatchers
+                .streams(group)
+                .filter(stream -> stream.request.topic().equals(topic.name()))
+                .toList();
+        return Pauses.of(context, topic, backlog)
+                .map(pause -> "But " + pause + ".")
+                .orElseGet(() -> {
+                    if (streams.isEmpty()) {
+                        return "No worker is connected; a receive gets it after those before it.";
+                    }
+                    return streams.stream().anyMatch(Membership::hasRoom)
+                            ? "It is delivered after those before it."
+                            : "The connected workers have no credit left, or hold as many as they may.";
+                });
+    }
 }

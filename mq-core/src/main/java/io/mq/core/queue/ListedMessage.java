@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import java.util.Optional;
 import io.mq.batch.Record;
+import java.util.Optional;
 
 /** @param original of an edited message, while the topic or its dead letters keep it */
 public record ListedMessage(QueuedRecord message, Explanation explanation, Optional<Record> original) {}

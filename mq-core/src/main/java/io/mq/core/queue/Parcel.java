@@ -1,76 +1,112 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.PartitionId;
-import java.time.Duration;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.util.Optional;
-import io.mq.core.filter.Filter;
 import io.mq.batch.Record;
+import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
-import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Messages that are leased to a consumer and not read yet, so that whoever sends them can wait for memory first. */
 public final class Parcel {
-private final QueueContext context;
-private final Topic topic;
-private final Duration lease;
-private final List<Share> shares;
+    private final QueueContext context;
+    private final Topic topic;
+    private final Duration lease;
+    private final List<Share> shares;
 
-/** What one lease has brought. */
-record Share(QueueId queue, long leaseId, List<Granted> granted) {
-int bytes() { return granted.stream().mapToInt(Granted::bytes).sum(); }
+    /** What one lease has brought. */
+    record Share(QueueId queue, long leaseId, List<Granted> granted) {
+        int bytes() {
+            return granted.stream().mapToInt(Granted::bytes).sum();
+        }
 
-List<Verdict> released() { return granted.stream().map(each -> new Verdict(each.offset(), leaseId, Verb.RELEASE)).toList(); }
-}
+        List<Verdict> released() {
+            return granted.stream()
+                    .map(each -> new Verdict(each.offset(), leaseId, Verb.RELEASE))
+                    .toList();
+        }
+    }
 
-Parcel(QueueContext context, Topic topic, Duration lease, List<Share> shares) { this.context = context; this.topic = topic; this.lease = lease; this.shares = List.copyOf(shares); }
+    Parcel(QueueContext context, Topic topic, Duration lease, List<Share> shares) {
+        this.context = context;
+        this.topic = topic;
+        this.lease = lease;
+        this.shares = List.copyOf(shares);
+    }
 
-public Duration lease() { return lease; }
+    public Duration lease() {
+        return lease;
+    }
 
-public int count() { return shares.stream().mapToInt(share -> share.granted.size()).sum(); }
+    public int count() {
+        return shares.stream().mapToInt(share -> share.granted.size()).sum();
+    }
 
-public int bytes() { return shares.stream().mapToInt(Share::bytes).sum(); }
+    public int bytes() {
+        return shares.stream().mapToInt(Share::bytes).sum();
+    }
 
-/** Reads them, but for those that the group's filter does not pass at this attempt. Where that fails, they are released. */
-public CompletableFuture<List<LeasedMessage>> open() {
-return context.read(this::read).whenComplete((messages, failure) -> { if (failure != null) { release(); } });
-}
+    /** Reads them, but for those that the group's filter does not pass at this attempt. Where that fails, they are released. */
+    public CompletableFuture<List<LeasedMessage>> open() {
+        return context.read(this::read).whenComplete((messages, failure) -> {
+            if (failure != null) {
+                release();
+            }
+        });
+    }
 
-/** Gives them back without an attempt: their consumer has not got them. */
-public void release() { shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released())); }
+    /** Gives them back without an attempt: their consumer has not got them. */
+    public void release() {
+        shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released()));
+    }
 
-private List<LeasedMessage> read() {
-List<LeasedMessage> messages = new ArrayList<>();
-shares.forEach(share -> read(share, messages));
-if (!messages.isEmpty()) {
-long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
-context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
-}
-return messages;
-}
+    private List<LeasedMessage> read() {
+        List<LeasedMessage> messages = new ArrayList<>();
+        shares.forEach(share -> read(share, messages));
+        if (!messages.isEmpty()) {
+            long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
+            context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
+        }
+        return messages;
+    }
 
-private void read(Share share, List<LeasedMessage> messages) {
-Filter filter = context.state().filter(share.queue.group());
-PartitionId partition = share.queue.partition();
-List<Verdict> dropped = new ArrayList<>();
-for (Granted each : share.granted) {
-Optional<Record> record = context.records().content(topic, each.content()).or(() -> readMoved(share.queue, each.offset()));
-if (record.isPresent() && filter.matches(record.get(), each.appendedAt(), each.attempt())) {
-messages.add(new LeasedMessage(new QueuedRecord(topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), record.get()),
-each.attempt(), new Token(partition, each.offset(), share.leaseId).toString()));
-} else { dropped.add(new Verdict(each.offset(), share.leaseId, record.isPresent() ? Verb.FILTER : Verb.MISS)); }
-}
-context.settleUnanswered(topic, share.queue, dropped);
-}
+    private void read(Share share, List<LeasedMessage> messages) {
+        Filter filter = context.state().filter(share.queue.group());
+        PartitionId partition = share.queue.partition();
+        List<Verdict> dropped = new ArrayList<>();
+        for (Granted each : share.granted) {
+            Optional<Record> record =
+                    context.records().content(topic, each.content()).or(() -> readMoved(share.queue, each.offset()));
+            if (record.isPresent() && filter.matches(record.get(), each.appendedAt(), each.attempt())) {
+                messages.add(new LeasedMessage(
+                        new QueuedRecord(
+                                topic,
+                                partition.partition(),
+                                each.offset(),
+                                Instant.ofEpochMilli(each.appendedAt()),
+                                record.get()),
+                        each.attempt(),
+                        new Token(partition, each.offset(), share.leaseId).toString()));
+            } else {
+                dropped.add(new Verdict(each.offset(), share.leaseId, record.isPresent() ? Verb.FILTER : Verb.MISS));
+            }
+        }
+        context.settleUnanswered(topic, share.queue, dropped);
+    }
 
-/** Retention may have had it copied since it was leased. */
-private Optional<Record> readMoved(QueueId queue, long offset) {
-return context.state().backlog(queue.group(), topic, queue.partition().partition()).flatMap(backlog -> backlog.find(offset)).flatMap(item -> context.records().content(topic, item.content()));
-}
+    /** Retention may have had it copied since it was leased. */
+    private Optional<Record> readMoved(QueueId queue, long offset) {
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.find(offset))
+                .flatMap(item -> context.records().content(topic, item.content()));
+    }
 }

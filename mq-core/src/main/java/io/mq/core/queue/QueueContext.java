@@ -1,67 +1,96 @@
 package io.mq.core.queue;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.message.Names;
-import io.mq.core.message.DeliveryState;
-import java.util.Optional;
 import io.mq.core.command.Command;
 import io.mq.core.command.SettleCommand;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.List;
-import io.mq.core.state.StateView;
-import io.mq.core.message.Topic;
-import java.util.Map;
-import io.mq.core.delivery.DeliveryContext;
-import java.util.concurrent.CompletableFuture;
-import io.mq.core.error.Reason;
-import io.mq.core.command.SettleCommand.Verdict;
 
 /** What all queues of a node share. */
-record QueueContext(QueueHost host, StateView state, DeliveryContext delivery, StoredRecords records, Intake intake, RandomGenerator random) {
-/** Of one call, and of one command. */
-static final int MESSAGES_MAX = 1000;
+record QueueContext(
+        QueueHost host,
+        StateView state,
+        DeliveryContext delivery,
+        StoredRecords records,
+        Intake intake,
+        RandomGenerator random) {
+    /** Of one call, and of one command. */
+    static final int MESSAGES_MAX = 1000;
 
-/** What one answer or command carries of records, unless a single one is larger. With what is said of each, it stays below 1 MiB. */
-static final int BYTES_MAX = 512 << 10;
+    /** What one answer or command carries of records, unless a single one is larger. With what is said of each, it stays below 1 MiB. */
+    static final int BYTES_MAX = 512 << 10;
 
-long now() { return delivery.clock().millis(); }
+    long now() {
+        return delivery.clock().millis();
+    }
 
-/** Works something out on a thread that may wait for the disk. */
-<T> CompletableFuture<T> read(Supplier<T> reading) { return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute); }
+    /** Works something out on a thread that may wait for the disk. */
+    <T> CompletableFuture<T> read(Supplier<T> reading) {
+        return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
+    }
 
-/** The same for what ends with a command. */
-<T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) { return read(work).thenCompose(submitted -> submitted); }
+    /** The same for what ends with a command. */
+    <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
+        return read(work).thenCompose(submitted -> submitted);
+    }
 
-CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<Verdict> verdicts) {
-return submit(topic, queue, new SettleCommand(queue, now(), state.settings(queue.group()).retries(), verdicts));
-}
+    CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<Verdict> verdicts) {
+        return submit(
+                topic,
+                queue,
+                new SettleCommand(queue, now(), state.settings(queue.group()).retries(), verdicts));
+    }
 
-/** Nobody waits for these: where they are lost, the leases expire. */
-void settleUnanswered(Topic topic, QueueId queue, List<Verdict> verdicts) {
-for (int from = 0; from < verdicts.size(); from += MESSAGES_MAX) {
-var unused = settle(topic, queue, verdicts.subList(from, Math.min(verdicts.size(), from + MESSAGES_MAX)));
-}
-}
+    /** Nobody waits for these: where they are lost, the leases expire. */
+    void settleUnanswered(Topic topic, QueueId queue, List<Verdict> verdicts) {
+        for (int from = 0; from < verdicts.size(); from += MESSAGES_MAX) {
+            var unused = settle(topic, queue, verdicts.subList(from, Math.min(verdicts.size(), from + MESSAGES_MAX)));
+        }
+    }
 
-<R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) { return host.submit(topic, queue.partition().partition(), command); }
+    <R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) {
+        return host.submit(topic, queue.partition().partition(), command);
+    }
 
-/** The topic of a queue group, as everybody who was answered before has left them. */
-CompletableFuture<Topic> upToDate(String group, String topic) {
-return host.caughtUp().thenApply(done -> { Topic found = state.requireTopic(topic); requireQueue(group); return found; });
-}
+    /** The topic of a queue group, as everybody who was answered before has left them. */
+    CompletableFuture<Topic> upToDate(String group, String topic) {
+        return host.caughtUp().thenApply(done -> {
+            Topic found = state.requireTopic(topic);
+            requireQueue(group);
+            return found;
+        });
+    }
 
-/** @throws BrokerException {@link Reason#GROUP_NOT_FOUND} or {@link Reason#WRONG_ACK_MODE} */
-GroupSettings requireQueue(String group) {
-GroupSettings settings = state.settings(group);
-if (!settings.isQueue()) { throw state.hasGroup(group) ? Queues.logGroup(group) : BrokerException.of(Reason.GROUP_NOT_FOUND,
-"queue group '%s' does not exist; its first receive creates it".formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)), Map.of("consumer_group", group)); }
-return settings;
-}
+    /** @throws BrokerException {@link Reason#GROUP_NOT_FOUND} or {@link Reason#WRONG_ACK_MODE} */
+    GroupSettings requireQueue(String group) {
+        GroupSettings settings = state.settings(group);
+        if (!settings.isQueue()) {
+            throw state.hasGroup(group)
+                    ? Queues.logGroup(group)
+                    : BrokerException.of(
+                            Reason.GROUP_NOT_FOUND,
+                            "queue group '%s' does not exist; its first receive creates it"
+                                    .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
+                            Map.of("consumer_group", group));
+        }
+        return settings;
+    }
 
-static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
-}
+    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+    }
 }

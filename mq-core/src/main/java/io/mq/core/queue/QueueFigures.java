@@ -1,15 +1,15 @@
 package io.mq.core.queue;
 
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.backlog.Status;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
 import java.time.Duration;
-import java.util.Map;
-import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.RedriveProgress;
-import java.util.List;
 import java.util.EnumMap;
-import io.mq.core.backlog.Item;
-import io.mq.core.message.DeliveryState;
-import io.mq.core.backlog.Status;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A queue group's messages in one topic.
@@ -19,31 +19,58 @@ import io.mq.core.backlog.Status;
  * @param stateBytes what its state takes of each node's heap
  * @param pauses why partitions hand out nothing new, for people
  */
-public record QueueFigures(String topic, Map<DeliveryState, Long> counts, Duration oldestAge, long stateBytes, RedriveProgress redrive, List<String> pauses) {
-public static final List<DeliveryState> UNSETTLED = List.of(DeliveryState.READY, DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED);
+public record QueueFigures(
+        String topic,
+        Map<DeliveryState, Long> counts,
+        Duration oldestAge,
+        long stateBytes,
+        RedriveProgress redrive,
+        List<String> pauses) {
+    public static final List<DeliveryState> UNSETTLED = List.of(
+            DeliveryState.READY,
+            DeliveryState.LEASED,
+            DeliveryState.DELAYED,
+            DeliveryState.BLOCKED,
+            DeliveryState.PARKED);
 
-/** Counted from the group's beginning. */
-public static final List<DeliveryState> ENDS = List.of(DeliveryState.DONE, DeliveryState.FILTERED, DeliveryState.EXPIRED, DeliveryState.REMOVED);
+    /** Counted from the group's beginning. */
+    public static final List<DeliveryState> ENDS =
+            List.of(DeliveryState.DONE, DeliveryState.FILTERED, DeliveryState.EXPIRED, DeliveryState.REMOVED);
 
-public long count(DeliveryState state) { return counts.getOrDefault(state, 0L); }
+    public long count(DeliveryState state) {
+        return counts.getOrDefault(state, 0L);
+    }
 
-static QueueFigures of(QueueContext context, String group, Topic topic) {
-List<Backlog> backlogs = context.state().backlogs(group, topic);
-Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
-backlogs.forEach(backlog -> countsOf(context, backlog).forEach((state, count) -> counts.merge(state, count, Long::sum)));
-long now = context.now();
-long oldest = backlogs.stream().flatMap(backlog -> backlog.oldest().stream()).mapToLong(Item::appendedAt).reduce(now, Math::min);
-return new QueueFigures(topic.name(), counts, Duration.ofMillis(now - oldest), backlogs.stream().mapToLong(Backlog::heapBytes).sum(),
-backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus), backlogs.stream().flatMap(backlog -> Pauses.of(context, topic, backlog).stream()).toList());
-}
+    static QueueFigures of(QueueContext context, String group, Topic topic) {
+        List<Backlog> backlogs = context.state().backlogs(group, topic);
+        Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
+        backlogs.forEach(
+                backlog -> countsOf(context, backlog).forEach((state, count) -> counts.merge(state, count, Long::sum)));
+        long now = context.now();
+        long oldest = backlogs.stream()
+                .flatMap(backlog -> backlog.oldest().stream())
+                .mapToLong(Item::appendedAt)
+                .reduce(now, Math::min);
+        return new QueueFigures(
+                topic.name(),
+                counts,
+                Duration.ofMillis(now - oldest),
+                backlogs.stream().mapToLong(Backlog::heapBytes).sum(),
+                backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus),
+                backlogs.stream()
+                        .flatMap(backlog -> Pauses.of(context, topic, backlog).stream())
+                        .toList());
+    }
 
-static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
-return backlog.atOnce(() -> {
-Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
-counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.next()));
-for (Status status : Status.values()) { counts.merge(status.shown(), (long) backlog.count(status), Long::sum); }
-ENDS.forEach(end -> counts.put(end, backlog.total(end)));
-return counts;
-});
-}
+    static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
+        return backlog.atOnce(() -> {
+            Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
+            counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.next()));
+            for (Status status : Status.values()) {
+                counts.merge(status.shown(), (long) backlog.count(status), Long::sum);
+            }
+            ENDS.forEach(end -> counts.put(end, backlog.total(end)));
+            return counts;
+        });
+    }
 }

@@ -1,93 +1,129 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.PartitionId;
-import java.util.HashSet;
-import io.mq.core.message.RetryPolicy;
-import java.util.Set;
-import io.mq.core.command.LeaseCommand;
-import java.util.List;
-import io.mq.core.message.QueueId;
-import java.util.concurrent.CompletableFuture;
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.Outlook;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
-import java.util.stream.IntStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import io.mq.core.backlog.Status;
-import io.mq.core.backlog.Backlog.Outlook;
-import io.mq.core.command.LeaseCommand.Admission;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * What the leader of a partition does for its queues and schedules though nobody consumes: ends leases, delays and lives, buries,
  * redrives, reads ahead so that figures are true, and has scheduled messages join the partition.
  */
 public final class QueueKeeper {
-private static final Logger LOG = System.getLogger(QueueKeeper.class.getName());
+    private static final Logger LOG = System.getLogger(QueueKeeper.class.getName());
 
-/** Ready messages that a queue knows by key, filter and expiry before anybody asks for them. */
-private static final int READ_AHEAD = 1000;
+    /** Ready messages that a queue knows by key, filter and expiry before anybody asks for them. */
+    private static final int READ_AHEAD = 1000;
 
-private final QueueContext context;
-private final Copier copier;
-private final Chores chores;
+    private final QueueContext context;
+    private final Copier copier;
+    private final Chores chores;
 
-/** Confined to {@link #step}. */
-private Set<QueueId> braked = Set.of();
+    /** Confined to {@link #step}. */
+    private Set<QueueId> braked = Set.of();
 
-QueueKeeper(QueueContext context) { this.context = context; this.copier = new Copier(context); this.chores = new Chores(context); }
+    QueueKeeper(QueueContext context) {
+        this.context = context;
+        this.copier = new Copier(context);
+        this.chores = new Chores(context);
+    }
 
-/** To be called again and again, by one thread at a time: delays are as exact as that is frequent. */
-public void step() {
-StateView state = context.state();
-context.intake().measure();
-Set<QueueId> brakedNow = new HashSet<>();
-for (String group : state.queueGroups()) {
-for (Topic topic : state.topicsOf(group)) {
-IntStream.range(0, topic.partitions()).filter(partition -> context.host().leads(topic, partition)).forEach(partition ->
-state.backlog(group, topic, partition).ifPresentOrElse(backlog -> keep(topic, backlog, brakedNow), () -> widen(group, topic)));
-}
-}
-braked = brakedNow;
-long now = context.now();
-state.timetables().filter(timetable -> timetable.hasWork(now)).map(timetable -> timetable.log().main()).forEach(partition ->
-state.topic(partition.topicId()).filter(topic -> partition.partition() < topic.partitions() && context.host().leads(topic, partition.partition()))
-.ifPresent(topic -> chores.start("schedule", partition, () -> new DueMessages(context, topic, partition).publish())));
-}
+    /** To be called again and again, by one thread at a time: delays are as exact as that is frequent. */
+    public void step() {
+        StateView state = context.state();
+        context.intake().measure();
+        Set<QueueId> brakedNow = new HashSet<>();
+        for (String group : state.queueGroups()) {
+            for (Topic topic : state.topicsOf(group)) {
+                IntStream.range(0, topic.partitions())
+                        .filter(partition -> context.host().leads(topic, partition))
+                        .forEach(partition -> state.backlog(group, topic, partition)
+                                .ifPresentOrElse(
+                                        backlog -> keep(topic, backlog, brakedNow), () -> widen(group, topic)));
+            }
+        }
+        braked = brakedNow;
+        long now = context.now();
+        state.timetables()
+                .filter(timetable -> timetable.hasWork(now))
+                .map(timetable -> timetable.log().main())
+                .forEach(partition -> state.topic(partition.topicId())
+                        .filter(topic -> partition.partition() < topic.partitions()
+                                && context.host().leads(topic, partition.partition()))
+                        .ifPresent(topic -> chores.start(
+                                "schedule", partition, () -> new DueMessages(context, topic, partition).publish())));
+    }
 
-private void widen(String group, Topic topic) {
-chores.start("start in new partitions", group, () -> context.host().widen(group, topic).thenApply(begun -> false));
-}
+    private void widen(String group, Topic topic) {
+        chores.start(
+                "start in new partitions",
+                group,
+                () -> context.host().widen(group, topic).thenApply(begun -> false));
+    }
 
-private void keep(Topic topic, Backlog backlog, Set<QueueId> brakedNow) {
-QueueId queue = backlog.id();
-RetryPolicy retries = context.state().settings(queue.group()).retries();
-Outlook outlook = backlog.outlook(context.now(), retries);
-if (outlook.isDue() || readAhead(queue, outlook) > 0) { chores.start("upkeep", queue, () -> advance(topic, backlog, retries)); }
-if (backlog.count(Status.UNBURIED) > 0) { chores.start("burial", queue, () -> copier.bury(topic, backlog)); }
-if (outlook.isBraked() && brakedNow.add(queue) && !braked.contains(queue)) { LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.brake(topic, queue)); }
-}
+    private void keep(Topic topic, Backlog backlog, Set<QueueId> brakedNow) {
+        QueueId queue = backlog.id();
+        RetryPolicy retries = context.state().settings(queue.group()).retries();
+        Outlook outlook = backlog.outlook(context.now(), retries);
+        if (outlook.isDue() || readAhead(queue, outlook) > 0) {
+            chores.start("upkeep", queue, () -> advance(topic, backlog, retries));
+        }
+        if (backlog.count(Status.UNBURIED) > 0) {
+            chores.start("burial", queue, () -> copier.bury(topic, backlog));
+        }
+        if (outlook.isBraked() && brakedNow.add(queue) && !braked.contains(queue)) {
+            LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.brake(topic, queue));
+        }
+    }
 
-private int readAhead(QueueId queue, Outlook outlook) {
-return context.intake().isShortOfMemory() ? 0 : Math.max(0, Math.min(READ_AHEAD - outlook.ready(), context.intake().room(queue, outlook)));
-}
+    private int readAhead(QueueId queue, Outlook outlook) {
+        return context.intake().isShortOfMemory()
+                ? 0
+                : Math.max(
+                        0,
+                        Math.min(READ_AHEAD - outlook.ready(), context.intake().room(queue, outlook)));
+    }
 
-private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
-QueueId queue = backlog.id();
-Outlook outlook = backlog.outlook(context.now(), retries);
-Admission admission = context.intake().read(topic, queue, outlook.next(), readAhead(queue, outlook));
-return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())).thenApply(none -> false);
-}
+    private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
+        QueueId queue = backlog.id();
+        Outlook outlook = backlog.outlook(context.now(), retries);
+        Admission admission = context.intake().read(topic, queue, outlook.next(), readAhead(queue, outlook));
+        return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
+                .thenApply(none -> false);
+    }
 
-/**
- * Copies what queues need of a log below an offset, so that retention can take the rest.
- *
- * @param then runs whenever one of them needs nothing there any more
- */
-public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
-for (Backlog backlog : users) {
-context.state().topic(backlog.id().partition().topicId()).filter(topic -> backlog.firstNeeded(log) < start).ifPresent(topic ->
-chores.start("copy before retention", backlog.id(), () -> copier.keep(topic, backlog, log, start).thenApply(goesOn -> { if (!goesOn) { then.run(); } return goesOn; })));
-}
-}
+    /**
+     * Copies what queues need of a log below an offset, so that retention can take the rest.
+     *
+     * @param then runs whenever one of them needs nothing there any more
+     */
+    public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
+        for (Backlog backlog : users) {
+            context.state()
+                    .topic(backlog.id().partition().topicId())
+                    .filter(topic -> backlog.firstNeeded(log) < start)
+                    .ifPresent(topic -> chores.start(
+                            "copy before retention",
+                            backlog.id(),
+                            () -> copier.keep(topic, backlog, log, start).thenApply(goesOn -> {
+                                if (!goesOn) {
+                                    then.run();
+                                }
+                                return goesOn;
+                            })));
+        }
+    }
 }

@@ -1,30 +1,30 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.PartitionId;
-import io.mq.core.error.BrokerException;
-import java.util.stream.Collectors;
-import io.mq.core.backlog.RedriveProgress;
-import java.util.function.UnaryOperator;
-import io.mq.core.command.RedriveCommand;
-import io.mq.core.delivery.MemberDescription;
-import java.nio.ByteBuffer;
-import java.util.Optional;
-import io.mq.core.backlog.Backlog;
-import io.mq.core.message.Bounds;
-import java.util.function.Supplier;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import io.mq.core.message.Topic;
-import java.util.Map;
-import io.mq.core.state.Catalog;
-import java.util.concurrent.CompletableFuture;
-import io.mq.core.error.Reason;
-import io.mq.core.backlog.Item;
-import io.mq.core.command.RedriveCommand.Step;
-import io.mq.batch.Record.Header;
 import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.RedriveCommand.Step;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * What people do with the messages of a queue group. Each call sees all that any node has answered before it. What concerns several
@@ -33,70 +33,131 @@ import io.mq.core.command.SettleCommand.Verdict;
  * <p>Safe for use by any thread; nothing here waits.
  */
 public final class QueueOperations {
-private final QueueContext context;
-private final Dispatchers dispatchers;
+    private final QueueContext context;
+    private final Dispatchers dispatchers;
 
-QueueOperations(QueueContext context, Dispatchers dispatchers) { this.context = context; this.dispatchers = dispatchers; }
+    QueueOperations(QueueContext context, Dispatchers dispatchers) {
+        this.context = context;
+        this.dispatchers = dispatchers;
+    }
 
-/** @param members of a log group; refuses a group that does not exist */
-public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message, Supplier<List<MemberDescription>> members) {
-return context.host().caughtUp().thenCompose(done -> context.read(() -> new Explainer(context, dispatchers, context.state().requireTopic(topic), group).explain(message, members.get())));
-}
+    /** @param members of a log group; refuses a group that does not exist */
+    public CompletableFuture<Explanation> explain(
+            String topic, String group, MessagePlace message, Supplier<List<MemberDescription>> members) {
+        return context.host()
+                .caughtUp()
+                .thenCompose(done -> context.read(() -> new Explainer(
+                                context, dispatchers, context.state().requireTopic(topic), group)
+                        .explain(message, members.get())));
+    }
 
-public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
-return context.upToDate(group, topicName).thenCompose(topic -> context.read(() -> new Browser(context, dispatchers, topic, group).list(request)));
-}
+    public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
+        return context.upToDate(group, topicName)
+                .thenCompose(
+                        topic -> context.read(() -> new Browser(context, dispatchers, topic, group).list(request)));
+    }
 
-/** Makes parked and delayed messages ready; answers how many were. */
-public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) { return settle(topic, group, messages, Verb.FREE); }
+    /** Makes parked and delayed messages ready; answers how many were. */
+    public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
+        return settle(topic, group, messages, Verb.FREE);
+    }
 
-/** Gives up messages that are not leased; answers how many were open or dead. */
-public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) { return settle(topic, group, messages, Verb.SKIP); }
+    /** Gives up messages that are not leased; answers how many were open or dead. */
+    public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
+        return settle(topic, group, messages, Verb.SKIP);
+    }
 
-private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, Verb verb) {
-Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
-return context.upToDate(group, topicName).thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()
-.map(each -> context.settle(topic, new QueueId(group, each.getKey()), each.getValue().stream().map(offset -> new Verdict(offset, 0, verb)).toList())).toList()))
-.thenApply(states -> (int) states.stream().flatMap(List::stream).filter(Optional::isPresent).count());
-}
+    private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, Verb verb) {
+        Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()
+                        .map(each -> context.settle(
+                                topic,
+                                new QueueId(group, each.getKey()),
+                                each.getValue().stream()
+                                        .map(offset -> new Verdict(offset, 0, verb))
+                                        .toList()))
+                        .toList()))
+                .thenApply(states -> (int) states.stream()
+                        .flatMap(List::stream)
+                        .filter(Optional::isPresent)
+                        .count());
+    }
 
-private static Map<PartitionId, List<Long>> byPartition(Topic topic, List<MessagePlace> messages) {
-return messages.stream().collect(Collectors.groupingBy(message -> Catalog.require(topic, message.partition()), Collectors.mapping(MessagePlace::offset, Collectors.toList())));
-}
+    private static Map<PartitionId, List<Long>> byPartition(Topic topic, List<MessagePlace> messages) {
+        return messages.stream()
+                .collect(Collectors.groupingBy(
+                        message -> Catalog.require(topic, message.partition()),
+                        Collectors.mapping(MessagePlace::offset, Collectors.toList())));
+    }
 
-/**
- * Gives a dead or parked message another content, for this group alone.
- *
- * @param payload empty where it stays
- * @param headers in the place of those of the same names
- */
-public CompletableFuture<ListedMessage> edit(String topicName, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
-return context.upToDate(group, topicName).thenCompose(topic -> edit(topic, group, message, record -> {
-Record edited = new Record(record.key(), payload.orElse(record.payload()), record.headers()).with(headers);
-context.host().requirePublishable(topic, edited);
-return edited;
-}));
-}
+    /**
+     * Gives a dead or parked message another content, for this group alone.
+     *
+     * @param payload empty where it stays
+     * @param headers in the place of those of the same names
+     */
+    public CompletableFuture<ListedMessage> edit(
+            String topicName, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> edit(topic, group, message, record -> {
+                    Record edited =
+                            new Record(record.key(), payload.orElse(record.payload()), record.headers()).with(headers);
+                    context.host().requirePublishable(topic, edited);
+                    return edited;
+                }));
+    }
 
-private CompletableFuture<ListedMessage> edit(Topic topic, String group, MessagePlace message, UnaryOperator<Record> change) {
-Supplier<BrokerException> notFound = () -> BrokerException.of(Reason.MESSAGE_NOT_FOUND,
-"offset %d of partition %d is neither parked nor among the dead letters of group '%s'; explain says what it is".formatted(message.offset(), message.partition(), group));
-Backlog backlog = context.state().backlog(group, topic, Catalog.require(topic, message.partition()).partition()).orElseThrow(notFound);
-Item item = backlog.find(message.offset()).filter(found -> found.status().isEditable()).orElseThrow(notFound);
-return new Copier(context).edit(topic, backlog.id(), item, change).thenCompose(isEdited -> context.read(() -> backlog.find(message.offset()).filter(edited -> isEdited)
-.flatMap(edited -> new Browser(context, dispatchers, topic, group).show(backlog, edited)).orElseThrow(notFound)));
-}
+    private CompletableFuture<ListedMessage> edit(
+            Topic topic, String group, MessagePlace message, UnaryOperator<Record> change) {
+        Supplier<BrokerException> notFound = () -> BrokerException.of(
+                Reason.MESSAGE_NOT_FOUND,
+                "offset %d of partition %d is neither parked nor among the dead letters of group '%s'; explain says what it is"
+                        .formatted(message.offset(), message.partition(), group));
+        Backlog backlog = context.state()
+                .backlog(
+                        group,
+                        topic,
+                        Catalog.require(topic, message.partition()).partition())
+                .orElseThrow(notFound);
+        Item item = backlog.find(message.offset())
+                .filter(found -> found.status().isEditable())
+                .orElseThrow(notFound);
+        return new Copier(context)
+                .edit(topic, backlog.id(), item, change)
+                .thenCompose(isEdited -> context.read(() -> backlog.find(message.offset())
+                        .filter(edited -> isEdited)
+                        .flatMap(edited -> new Browser(context, dispatchers, topic, group).show(backlog, edited))
+                        .orElseThrow(notFound)));
+    }
 
-public CompletableFuture<RedriveProgress> redrive(String topicName, String group, RedriveRequest request) {
-return context.upToDate(group, topicName).thenCompose(topic -> steer(topic, group, request).thenApply(steered -> QueueFigures.of(context, group, topic).redrive()));
-}
+    public CompletableFuture<RedriveProgress> redrive(String topicName, String group, RedriveRequest request) {
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> steer(topic, group, request)
+                        .thenApply(steered ->
+                                QueueFigures.of(context, group, topic).redrive()));
+    }
 
-private CompletableFuture<List<Integer>> steer(Topic topic, String group, RedriveRequest request) {
-if (request.action() == RedriveRequest.Action.SHOW) { return CompletableFuture.completedFuture(List.of()); }
-boolean adds = request.action() == RedriveRequest.Action.START && QueueFigures.of(context, group, topic).redrive().remaining() > 0;
-Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
-Optional<Map<PartitionId, List<Long>>> selection = Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());
-return QueueContext.all(context.state().backlogs(group, topic).stream().map(Backlog::id).map(queue -> context.submit(topic, queue,
-new RedriveCommand(queue, context.now(), step, selection.map(some -> some.getOrDefault(queue.partition(), List.of())), request.perSecond()))).toList());
-}
+    private CompletableFuture<List<Integer>> steer(Topic topic, String group, RedriveRequest request) {
+        if (request.action() == RedriveRequest.Action.SHOW) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        boolean adds = request.action() == RedriveRequest.Action.START
+                && QueueFigures.of(context, group, topic).redrive().remaining() > 0;
+        Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
+        Optional<Map<PartitionId, List<Long>>> selection =
+                Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());
+        return QueueContext.all(context.state().backlogs(group, topic).stream()
+                .map(Backlog::id)
+                .map(queue -> context.submit(
+                        topic,
+                        queue,
+                        new RedriveCommand(
+                                queue,
+                                context.now(),
+                                step,
+                                selection.map(some -> some.getOrDefault(queue.partition(), List.of())),
+                                request.perSecond())))
+                .toList());
+    }
 }

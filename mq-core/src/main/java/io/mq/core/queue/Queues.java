@@ -1,22 +1,22 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
-import java.time.Duration;
-import io.mq.core.error.BrokerException;
-import java.util.Map;
-import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.DeliveryConfig;
-import java.util.OptionalInt;
-import io.mq.core.message.Bounds;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import java.util.random.RandomGenerator;
-import java.util.concurrent.CompletableFuture;
-import io.mq.core.state.StateView;
-import io.mq.core.error.Reason;
-import java.util.Optional;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.delivery.DeliveryConfig;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 
 /**
  * Queue groups as their consumers have them. A {@link BrokerException} is thrown where a request is refused at once; a later refusal
@@ -25,95 +25,148 @@ import io.mq.core.command.SettleCommand.Verdict;
  * <p>Safe for use by any thread; nothing here waits.
  */
 public final class Queues {
-private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-private final QueueContext context;
-private final Dispatchers dispatchers;
-private final Settler settler;
-private final QueueOperations operations;
-private final QueueKeeper keeper;
+    private final QueueContext context;
+    private final Dispatchers dispatchers;
+    private final Settler settler;
+    private final QueueOperations operations;
+    private final QueueKeeper keeper;
 
-/** @param stateBytesMax what all backlogs may take of the heap */
-public Queues(QueueHost host, StateView state, DeliveryContext delivery, DeliveryConfig config, long stateBytesMax, RandomGenerator random) {
-StoredRecords records = new StoredRecords(state, delivery);
-this.context = new QueueContext(host, state, delivery, records, new Intake(state, records, stateBytesMax), random);
-this.dispatchers = new Dispatchers(context, config);
-this.settler = new Settler(context);
-this.operations = new QueueOperations(context, dispatchers);
-this.keeper = new QueueKeeper(context);
-}
+    /** @param stateBytesMax what all backlogs may take of the heap */
+    public Queues(
+            QueueHost host,
+            StateView state,
+            DeliveryContext delivery,
+            DeliveryConfig config,
+            long stateBytesMax,
+            RandomGenerator random) {
+        StoredRecords records = new StoredRecords(state, delivery);
+        this.context =
+                new QueueContext(host, state, delivery, records, new Intake(state, records, stateBytesMax), random);
+        this.dispatchers = new Dispatchers(context, config);
+        this.settler = new Settler(context);
+        this.operations = new QueueOperations(context, dispatchers);
+        this.keeper = new QueueKeeper(context);
+    }
 
-public Dispatchers dispatchers() { return dispatchers; }
+    public Dispatchers dispatchers() {
+        return dispatchers;
+    }
 
-public QueueOperations operations() { return operations; }
+    public QueueOperations operations() {
+        return operations;
+    }
 
-public QueueKeeper keeper() { return keeper; }
+    public QueueKeeper keeper() {
+        return keeper;
+    }
 
-/**
- * Leases what is ready. A caller that goes away cancels this very future, and nothing stays leased to it.
- *
- * @param messagesMax 0 means 1
- * @param wait for a first message
- */
-public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
-int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
-Duration patience = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
-CompletableFuture<Parcel> answer = new CompletableFuture<>();
-var unused = begin(request).thenCompose(topic -> context.host().nearlyCaughtUp(topic).thenRun(() ->
-dispatchers.add(topic, new Poll(context, request, wanted, patience, answer), dispatcher -> {}))).exceptionally(failure -> { answer.completeExceptionally(failure); return null; });
-return answer;
-}
+    /**
+     * Leases what is ready. A caller that goes away cancels this very future, and nothing stays leased to it.
+     *
+     * @param messagesMax 0 means 1
+     * @param wait for a first message
+     */
+    public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
+        int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
+        Duration patience = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
+        CompletableFuture<Parcel> answer = new CompletableFuture<>();
+        var unused = begin(request)
+                .thenCompose(topic -> context.host()
+                        .nearlyCaughtUp(topic)
+                        .thenRun(() -> dispatchers.add(
+                                topic, new Poll(context, request, wanted, patience, answer), dispatcher -> {})))
+                .exceptionally(failure -> {
+                    answer.completeExceptionally(failure);
+                    return null;
+                });
+        return answer;
+    }
 
-/** @param prefetch how many unsettled messages the worker holds at the most; empty for what its group says */
-public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
-Optional<BrokerException> refusal = context.host().refusalOfStreams(request.group());
-if (refusal.isPresent()) { throw refusal.get(); }
-return begin(request).thenApply(topic -> {
-Membership member = new Membership(context, request, prefetch, worker);
-dispatchers.add(topic, member, member::servedBy);
-return member;
-});
-}
+    /** @param prefetch how many unsettled messages the worker holds at the most; empty for what its group says */
+    public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
+        Optional<BrokerException> refusal = context.host().refusalOfStreams(request.group());
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+        return begin(request).thenApply(topic -> {
+            Membership member = new Membership(context, request, prefetch, worker);
+            dispatchers.add(topic, member, member::servedBy);
+            return member;
+        });
+    }
 
-private CompletableFuture<Topic> begin(WorkRequest request) {
-return context.host().topic(request.topic()).thenCompose(topic -> context.host().begin(request.group(), topic, request.start()).thenApply(begun -> topic));
-}
+    private CompletableFuture<Topic> begin(WorkRequest request) {
+        return context.host()
+                .topic(request.topic())
+                .thenCompose(topic -> context.host()
+                        .begin(request.group(), topic, request.start())
+                        .thenApply(begun -> topic));
+    }
 
-/** Answers a result for each, in their order. */
-public CompletableFuture<List<Settlement.Result>> settle(String topicName, String group, List<Settlement> settlements) {
-Bounds.require("settlements", settlements.size(), 0, QueueContext.MESSAGES_MAX);
-CompletableFuture<Topic> known = context.state().settings(group).isQueue() ? context.host().topic(topicName) : context.upToDate(group, topicName);
-return known.thenCompose(topic -> settler.settle(topic, group, settlements));
-}
+    /** Answers a result for each, in their order. */
+    public CompletableFuture<List<Settlement.Result>> settle(
+            String topicName, String group, List<Settlement> settlements) {
+        Bounds.require("settlements", settlements.size(), 0, QueueContext.MESSAGES_MAX);
+        CompletableFuture<Topic> known = context.state().settings(group).isQueue()
+                ? context.host().topic(topicName)
+                : context.upToDate(group, topicName);
+        return known.thenCompose(topic -> settler.settle(topic, group, settlements));
+    }
 
-/** Acknowledges the one message before an offset, whoever holds it. Doing so twice is fine, as it is for a commit. */
-public CompletableFuture<Void> commit(Topic topic, QueueId queue, long nextOffset) {
-long offset = nextOffset - 1;
-return context.settle(topic, queue, List.of(new Verdict(offset, 0, Verb.COMMIT))).thenRun(() -> {
-if (context.state().backlog(queue.group(), topic, queue.partition().partition()).filter(backlog -> offset >= 0 && offset < backlog.next() && backlog.find(offset).isEmpty()).isEmpty()) {
-throw BrokerException.of(Reason.LEASE_LOST, "offset %d is not leased: in a queue group, a commit acknowledges the one message before its offset".formatted(offset));
-}
-});
-}
+    /** Acknowledges the one message before an offset, whoever holds it. Doing so twice is fine, as it is for a commit. */
+    public CompletableFuture<Void> commit(Topic topic, QueueId queue, long nextOffset) {
+        long offset = nextOffset - 1;
+        return context.settle(topic, queue, List.of(new Verdict(offset, 0, Verb.COMMIT)))
+                .thenRun(() -> {
+                    if (context.state()
+                            .backlog(queue.group(), topic, queue.partition().partition())
+                            .filter(backlog -> offset >= 0
+                                    && offset < backlog.next()
+                                    && backlog.find(offset).isEmpty())
+                            .isEmpty()) {
+                        throw BrokerException.of(
+                                Reason.LEASE_LOST,
+                                "offset %d is not leased: in a queue group, a commit acknowledges the one message before its offset"
+                                        .formatted(offset));
+                    }
+                });
+    }
 
-/** Of each topic of a queue group; none for a log group. */
-public List<QueueFigures> figures(String group) {
-return context.state().settings(group).isQueue() ? context.state().topicsOf(group).stream().map(topic -> QueueFigures.of(context, group, topic)).toList() : List.of();
-}
+    /** Of each topic of a queue group; none for a log group. */
+    public List<QueueFigures> figures(String group) {
+        return context.state().settings(group).isQueue()
+                ? context.state().topicsOf(group).stream()
+                        .map(topic -> QueueFigures.of(context, group, topic))
+                        .toList()
+                : List.of();
+    }
 
-/** Messages that are neither done nor dead; empty for a log group. */
-public Optional<Long> unsettled(String group, Topic topic, int partition) {
-return Optional.of(context.state()).filter(state -> state.settings(group).isQueue()).flatMap(state -> state.backlog(group, topic, partition))
-.map(backlog -> QueueFigures.countsOf(context, backlog)).map(counts -> QueueFigures.UNSETTLED.stream().mapToLong(counts::get).sum());
-}
+    /** Messages that are neither done nor dead; empty for a log group. */
+    public Optional<Long> unsettled(String group, Topic topic, int partition) {
+        return Optional.of(context.state())
+                .filter(state -> state.settings(group).isQueue())
+                .flatMap(state -> state.backlog(group, topic, partition))
+                .map(backlog -> QueueFigures.countsOf(context, backlog))
+                .map(counts ->
+                        QueueFigures.UNSETTLED.stream().mapToLong(counts::get).sum());
+    }
 
-/** What is wrong with the queues of this node as a whole, for its health. */
-public List<String> problems() {
-return context.intake().isShortOfMemory() ? List.of("queue groups have as many unsettled and dead messages as mq.queues.state-bytes-max allows; settle, redrive or skip some, or raise it") : List.of();
-}
+    /** What is wrong with the queues of this node as a whole, for its health. */
+    public List<String> problems() {
+        return context.intake().isShortOfMemory()
+                ? List.of(
+                        "queue groups have as many unsettled and dead messages as mq.queues.state-bytes-max allows; settle, redrive or skip some, or raise it")
+                : List.of();
+    }
 
-/** What a log group answers to who takes it for a queue group. */
-public static BrokerException logGroup(String group) {
-return BrokerException.of(Reason.WRONG_ACK_MODE, "consumer group '%s' reads its topics as logs; use another group, or set its ack_mode to QUEUE while it has no members".formatted(group), Map.of("consumer_group", group));
-}
+    /** What a log group answers to who takes it for a queue group. */
+    public static BrokerException logGroup(String group) {
+        return BrokerException.of(
+                Reason.WRONG_ACK_MODE,
+                "consumer group '%s' reads its topics as logs; use another group, or set its ack_mode to QUEUE while it has no members"
+                        .formatted(group),
+                Map.of("consumer_group", group));
+    }
 }

@@ -1,16 +1,16 @@
 package io.mq.core.queue;
 
-import java.time.Duration;
-import io.mq.core.error.BrokerException;
-import io.mq.core.message.Due;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Bounds;
-import java.nio.charset.StandardCharsets;
-import io.mq.core.error.Reason;
-import io.mq.core.message.DeliveryState;
-import java.util.Optional;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
+import io.mq.core.message.GroupSettings;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What a consumer says has become of a leased message.
@@ -19,29 +19,44 @@ import io.mq.core.command.SettleCommand.Verdict;
  * @param reason for people; empty for none
  */
 public record Settlement(String token, Action action, Optional<Duration> delay, String reason) {
-private static final int REASON_CHARS_MAX = 1000;
+    private static final int REASON_CHARS_MAX = 1000;
 
-public enum Action { ACK, RELEASE, NACK, REJECT, RENEW, PARK }
+    public enum Action {
+        ACK,
+        RELEASE,
+        NACK,
+        REJECT,
+        RENEW,
+        PARK
+    }
 
-/** Has the message's state from here on, or why nothing has changed or nobody knows. */
-public record Result(Optional<DeliveryState> state, Optional<BrokerException> failure) {
-static Result of(DeliveryState state) { return new Result(Optional.of(state), Optional.empty()); }
+    /** Has the message's state from here on, or why nothing has changed or nobody knows. */
+    public record Result(Optional<DeliveryState> state, Optional<BrokerException> failure) {
+        static Result of(DeliveryState state) {
+            return new Result(Optional.of(state), Optional.empty());
+        }
 
-static Result of(BrokerException failure) { return new Result(Optional.empty(), Optional.of(failure)); }
-}
+        static Result of(BrokerException failure) {
+            return new Result(Optional.empty(), Optional.of(failure));
+        }
+    }
 
-/** @throws BrokerException {@link Reason#INVALID_FIELD} */
-Verdict toVerdict(Token parsed) {
-Optional<Duration> checked = delay.filter(given -> action == Action.NACK || !given.isZero()).map(given -> switch (action) {
-case NACK -> Due.requireDelay("delay", given);
-case RENEW -> GroupSettings.requireLease("delay", given);
-case ACK, RELEASE, REJECT, PARK -> throw Bounds.invalid("delay", "belongs to nack and renew; leave it out");
-});
-return new Verdict(parsed.offset(), parsed.leaseId(), Verb.valueOf(action.name()), checked, keptReason());
-}
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    Verdict toVerdict(Token parsed) {
+        Optional<Duration> checked = delay.filter(given -> action == Action.NACK || !given.isZero())
+                .map(given -> switch (action) {
+                    case NACK -> Due.requireDelay("delay", given);
+                    case RENEW -> GroupSettings.requireLease("delay", given);
+                    case ACK, RELEASE, REJECT, PARK ->
+                        throw Bounds.invalid("delay", "belongs to nack and renew; leave it out");
+                });
+        return new Verdict(parsed.offset(), parsed.leaseId(), Verb.valueOf(action.name()), checked, keptReason());
+    }
 
-/** As the journal gives it back, which has no half of a surrogate pair. */
-private String keptReason() {
-return new String(reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-}
+    /** As the journal gives it back, which has no half of a surrogate pair. */
+    private String keptReason() {
+        return new String(
+                reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)).getBytes(StandardCharsets.UTF_8),
+                StandardCharsets.UTF_8);
+    }
 }

@@ -1,73 +1,93 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Topic;
+import io.mq.core.command.SettleCommand.Verdict;
 import io.mq.core.error.BrokerException;
-import java.util.Map;
-import java.util.HashMap;
-import io.mq.core.message.PartitionId;
 import io.mq.core.error.Failures;
-import io.mq.core.message.QueueId;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
-import java.util.Optional;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.Settlement.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Takes consumers' verdicts to the partitions that they belong to. Safe for use by any thread; nothing here waits. */
 final class Settler {
-/** So many of the longest reasons fit the smallest journal. */
-private static final int REASON_CHARS_MAX = 100_000;
+    /** So many of the longest reasons fit the smallest journal. */
+    private static final int REASON_CHARS_MAX = 100_000;
 
-private final QueueContext context;
-private final Copier copier;
+    private final QueueContext context;
+    private final Copier copier;
 
-Settler(QueueContext context) { this.context = context; this.copier = new Copier(context); }
+    Settler(QueueContext context) {
+        this.context = context;
+        this.copier = new Copier(context);
+    }
 
-/** Verdicts for one command, and where their results belong. */
-private static final class Bundle {
-final List<Verdict> verdicts = new ArrayList<>();
-final List<Integer> positions = new ArrayList<>();
-int reasonChars;
-}
+    /** Verdicts for one command, and where their results belong. */
+    private static final class Bundle {
+        final List<Verdict> verdicts = new ArrayList<>();
+        final List<Integer> positions = new ArrayList<>();
+        int reasonChars;
+    }
 
-CompletableFuture<List<Result>> settle(Topic topic, String group, List<Settlement> settlements) {
-Result[] results = new Result[settlements.size()];
-Map<PartitionId, Bundle> bundles = new HashMap<>();
-List<CompletableFuture<Void>> submitted = new ArrayList<>();
-for (int i = 0; i < results.length; i++) {
-try {
-Token token = Token.parse(settlements.get(i).token(), topic);
-Verdict verdict = settlements.get(i).toVerdict(token);
-Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
-bundle.verdicts.add(verdict);
-bundle.positions.add(i);
-bundle.reasonChars += verdict.reason().length();
-if (bundle.reasonChars > REASON_CHARS_MAX) { submitted.add(submit(topic, new QueueId(group, token.partition()), bundles.remove(token.partition()), results)); }
-} catch (BrokerException e) { results[i] = Result.of(e); }
-}
-bundles.forEach((partition, bundle) -> submitted.add(submit(topic, new QueueId(group, partition), bundle, results)));
-return QueueContext.all(submitted).thenApply(done -> List.of(results));
-}
+    CompletableFuture<List<Result>> settle(Topic topic, String group, List<Settlement> settlements) {
+        Result[] results = new Result[settlements.size()];
+        Map<PartitionId, Bundle> bundles = new HashMap<>();
+        List<CompletableFuture<Void>> submitted = new ArrayList<>();
+        for (int i = 0; i < results.length; i++) {
+            try {
+                Token token = Token.parse(settlements.get(i).token(), topic);
+                Verdict verdict = settlements.get(i).toVerdict(token);
+                Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
+                bundle.verdicts.add(verdict);
+                bundle.positions.add(i);
+                bundle.reasonChars += verdict.reason().length();
+                if (bundle.reasonChars > REASON_CHARS_MAX) {
+                    submitted.add(submit(
+                            topic, new QueueId(group, token.partition()), bundles.remove(token.partition()), results));
+                }
+            } catch (BrokerException e) {
+                results[i] = Result.of(e);
+            }
+        }
+        bundles.forEach(
+                (partition, bundle) -> submitted.add(submit(topic, new QueueId(group, partition), bundle, results)));
+        return QueueContext.all(submitted).thenApply(done -> List.of(results));
+    }
 
-private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
-return context.settle(topic, queue, bundle.verdicts).thenCompose(states -> buried(topic, queue, states)).handle((states, failure) -> {
-for (int i = 0; i < bundle.positions.size(); i++) {
-results[bundle.positions.get(i)] = failure == null ? states.get(i).map(Result::of).orElseGet(() -> Result.of(leaseLost())) : Result.of(Failures.refusal(failure, "the message cannot be settled"));
-}
-return null;
-});
-}
+    private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
+        return context.settle(topic, queue, bundle.verdicts)
+                .thenCompose(states -> buried(topic, queue, states))
+                .handle((states, failure) -> {
+                    for (int i = 0; i < bundle.positions.size(); i++) {
+                        results[bundle.positions.get(i)] = failure == null
+                                ? states.get(i).map(Result::of).orElseGet(() -> Result.of(leaseLost()))
+                                : Result.of(Failures.refusal(failure, "the message cannot be settled"));
+                    }
+                    return null;
+                });
+    }
 
-/** Who is told that a message is dead finds its dead letter, as a rule. Where this fails, the partition's leader sees to it. */
-private CompletableFuture<List<Optional<DeliveryState>>> buried(Topic topic, QueueId queue, List<Optional<DeliveryState>> states) {
-return context.state().backlog(queue.group(), topic, queue.partition().partition()).filter(backlog -> states.contains(Optional.of(DeliveryState.DEAD)))
-.map(backlog -> context.readAndSubmit(() -> copier.bury(topic, backlog)).handle((done, failure) -> states)).orElseGet(() -> CompletableFuture.completedFuture(states));
-}
+    /** Who is told that a message is dead finds its dead letter, as a rule. Where this fails, the partition's leader sees to it. */
+    private CompletableFuture<List<Optional<DeliveryState>>> buried(
+            Topic topic, QueueId queue, List<Optional<DeliveryState>> states) {
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .filter(backlog -> states.contains(Optional.of(DeliveryState.DEAD)))
+                .map(backlog ->
+                        context.readAndSubmit(() -> copier.bury(topic, backlog)).handle((done, failure) -> states))
+                .orElseGet(() -> CompletableFuture.completedFuture(states));
+    }
 
-static BrokerException leaseLost() {
-return BrokerException.of(Reason.LEASE_LOST, "the message was settled before, or its lease has ended; leave it to whoever has it now, and renew leases in time");
-}
+    static BrokerException leaseLost() {
+        return BrokerException.of(
+                Reason.LEASE_LOST,
+                "the message was settled before, or its lease has ended; leave it to whoever has it now, and renew leases in time");
+    }
 }

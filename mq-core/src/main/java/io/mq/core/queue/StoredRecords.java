@@ -1,31 +1,31 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.PartitionId;
-import io.mq.core.error.BrokerException;
-import java.util.ArrayDeque;
-import io.mq.core.storage.SegmentLog;
-import io.mq.core.delivery.BatchRecords;
-import java.util.Comparator;
-import java.util.ArrayList;
-import io.mq.batch.RecordBatch;
-import java.io.IOException;
-import io.mq.core.storage.OffsetOutOfRangeException;
-import java.util.Deque;
 import io.mq.batch.InvalidBatchException;
-import io.mq.core.storage.LogSlice;
-import java.nio.ByteBuffer;
-import java.util.Optional;
-import java.util.List;
-import io.mq.core.state.StateView;
-import io.mq.core.message.Topic;
-import java.util.NavigableMap;
-import java.util.Map;
-import java.util.TreeMap;
-import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.storage.LogCursor;
-import io.mq.batch.RecordCodec;
 import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.delivery.BatchRecords;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.OffsetOutOfRangeException;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Reads single records wherever they are. The last stretches stay on the heap, since workers ask for the records of one batch one
@@ -34,95 +34,132 @@ import io.mq.core.message.Place;
  * <p>Safe for use by the delivery threads; waits for the disk.
  */
 final class StoredRecords {
-private static final int READ_BYTES = 32 << 10;
-private static final long KEPT_BYTES_MAX = 4 << 20;
+    private static final int READ_BYTES = 32 << 10;
+    private static final long KEPT_BYTES_MAX = 4 << 20;
 
-/** Of the objects that stand for one record here. */
-private static final int RECORD_HEAP_BYTES = 64;
+    /** Of the objects that stand for one record here. */
+    private static final int RECORD_HEAP_BYTES = 64;
 
-private final StateView state;
-private final DeliveryContext context;
+    private final StateView state;
+    private final DeliveryContext context;
 
-/** Guarded by {@code this}, with all that follows. By their first records. */
-private final NavigableMap<Place, Batch> kept = new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+    /** Guarded by {@code this}, with all that follows. By their first records. */
+    private final NavigableMap<Place, Batch> kept =
+            new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
-private final Deque<Place> oldestFirst = new ArrayDeque<>();
-private long keptBytes;
+    private final Deque<Place> oldestFirst = new ArrayDeque<>();
+    private long keptBytes;
 
-/** @param bytes of the record as it is encoded */
-record Stored(Record record, int bytes, long appendedAt) {}
+    /** @param bytes of the record as it is encoded */
+    record Stored(Record record, int bytes, long appendedAt) {}
 
-/** @param records none where nobody can read them */
-private record Batch(Place first, int count, long appendedAt, List<ByteBuffer> records, long heapBytes) {
-boolean has(Place place) { return first.log().equals(place.log()) && place.offset() < first.offset() + count; }
-}
+    /** @param records none where nobody can read them */
+    private record Batch(Place first, int count, long appendedAt, List<ByteBuffer> records, long heapBytes) {
+        boolean has(Place place) {
+            return first.log().equals(place.log()) && place.offset() < first.offset() + count;
+        }
+    }
 
-StoredRecords(StateView state, DeliveryContext context) { this.state = state; this.context = context; }
+    StoredRecords(StateView state, DeliveryContext context) {
+        this.state = state;
+        this.context = context;
+    }
 
-/**
- * Empty where it is gone for good, or where nobody can read what its producer sent.
- *
- * @throws BrokerException where this node cannot read it, and another one or a later attempt may
- */
-Optional<Stored> find(Place place) {
-Optional<Batch> batch = remembered(place).or(() -> read(place));
-return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
-}
+    /**
+     * Empty where it is gone for good, or where nobody can read what its producer sent.
+     *
+     * @throws BrokerException where this node cannot read it, and another one or a later attempt may
+     */
+    Optional<Stored> find(Place place) {
+        Optional<Batch> batch = remembered(place).or(() -> read(place));
+        return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
+    }
 
-/** The record of a queue's message, without what a dead letter says of it. */
-Optional<Record> content(Topic topic, Place place) {
-return find(place).map(Stored::record).map(record -> place.log().topicId() == topic.id() ? record : DeadLetter.contentOf(record));
-}
+    /** The record of a queue's message, without what a dead letter says of it. */
+    Optional<Record> content(Topic topic, Place place) {
+        return find(place)
+                .map(Stored::record)
+                .map(record -> place.log().topicId() == topic.id() ? record : DeadLetter.contentOf(record));
+    }
 
-private Optional<Stored> decode(Batch batch, Place place) {
-ByteBuffer bytes = batch.records.get((int) (place.offset() - batch.first.offset()));
-try {
-RecordCodec.requireReadable(bytes.duplicate());
-// A copy, so that a small record does not keep its whole batch on the heap.
-ByteBuffer own = bytes.remaining() > batch.heapBytes / 2 ? bytes : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
-return Optional.of(new Stored(RecordCodec.decode(own), bytes.remaining(), batch.appendedAt));
-} catch (InvalidBatchException e) {
-state.topic(place.log().topicId()).ifPresent(topic -> BatchRecords.unreadable(topic, place.log().main(), place.offset(), place.offset(), e));
-return Optional.empty();
-}
-}
+    private Optional<Stored> decode(Batch batch, Place place) {
+        ByteBuffer bytes = batch.records.get((int) (place.offset() - batch.first.offset()));
+        try {
+            RecordCodec.requireReadable(bytes.duplicate());
+            // A copy, so that a small record does not keep its whole batch on the heap.
+            ByteBuffer own = bytes.remaining() > batch.heapBytes / 2
+                    ? bytes
+                    : ByteBuffer.allocate(bytes.remaining())
+                            .put(bytes.duplicate())
+                            .flip();
+            return Optional.of(new Stored(RecordCodec.decode(own), bytes.remaining(), batch.appendedAt));
+        } catch (InvalidBatchException e) {
+            state.topic(place.log().topicId())
+                    .ifPresent(topic ->
+                            BatchRecords.unreadable(topic, place.log().main(), place.offset(), place.offset(), e));
+            return Optional.empty();
+        }
+    }
 
-private Optional<Batch> read(Place place) {
-Topic topic = state.topic(place.log().topicId()).orElseThrow(StoredRecords::notHere);
-SegmentLog log = state.log(place.log()).filter(found -> place.offset() < found.end()).orElseThrow(StoredRecords::notHere);
-try {
-LogSlice slice = log.read(new LogCursor(place.offset()), READ_BYTES);
-return Optional.of(remember(topic, place.log(), context.opener().open(place.log(), log, slice, ByteBuffer::allocate)));
-} catch (OffsetOutOfRangeException e) {
-// A log that makes way for another node's looks as if retention had emptied it.
-state.log(place.log()).filter(present -> present == log).orElseThrow(StoredRecords::notHere);
-return Optional.empty();
-} catch (IOException e) { throw context.unreadable(e); }
-}
+    private Optional<Batch> read(Place place) {
+        Topic topic = state.topic(place.log().topicId()).orElseThrow(StoredRecords::notHere);
+        SegmentLog log = state.log(place.log())
+                .filter(found -> place.offset() < found.end())
+                .orElseThrow(StoredRecords::notHere);
+        try {
+            LogSlice slice = log.read(new LogCursor(place.offset()), READ_BYTES);
+            return Optional.of(
+                    remember(topic, place.log(), context.opener().open(place.log(), log, slice, ByteBuffer::allocate)));
+        } catch (OffsetOutOfRangeException e) {
+            // A log that makes way for another node's looks as if retention had emptied it.
+            state.log(place.log()).filter(present -> present == log).orElseThrow(StoredRecords::notHere);
+            return Optional.empty();
+        } catch (IOException e) {
+            throw context.unreadable(e);
+        }
+    }
 
-private static BrokerException notHere() { return BrokerException.notLeading("this node does not have the message at the moment; ask again"); }
+    private static BrokerException notHere() {
+        return BrokerException.notLeading("this node does not have the message at the moment; ask again");
+    }
 
-/** Answers the first batch. */
-private Batch remember(Topic topic, PartitionId log, LogSlice slice) {
-List<Batch> batches = new ArrayList<>();
-long restored = 0;
-for (RecordBatch batch : slice.batches()) {
-restored += batch.uncompressedSize();
-if (!batches.isEmpty() && restored > READ_BYTES) { break; }
-// The first one answers for the buffer that they all lie in.
-long heapBytes = batch.uncompressedSize() + (batch.count() + 3L) * RECORD_HEAP_BYTES + (batches.isEmpty() ? Math.min(READ_BYTES, slice.sizeInBytes()) : 0);
-batches.add(new Batch(new Place(log, batch.baseOffset()), batch.count(), batch.appendTimeMillis(), BatchRecords.of(topic, log.main(), batch), heapBytes));
-}
-batches.forEach(this::keep);
-return batches.get(0);
-}
+    /** Answers the first batch. */
+    private Batch remember(Topic topic, PartitionId log, LogSlice slice) {
+        List<Batch> batches = new ArrayList<>();
+        long restored = 0;
+        for (RecordBatch batch : slice.batches()) {
+            restored += batch.uncompressedSize();
+            if (!batches.isEmpty() && restored > READ_BYTES) {
+                break;
+            }
+            // The first one answers for the buffer that they all lie in.
+            long heapBytes = batch.uncompressedSize()
+                    + (batch.count() + 3L) * RECORD_HEAP_BYTES
+                    + (batches.isEmpty() ? Math.min(READ_BYTES, slice.sizeInBytes()) : 0);
+            batches.add(new Batch(
+                    new Place(log, batch.baseOffset()),
+                    batch.count(),
+                    batch.appendTimeMillis(),
+                    BatchRecords.of(topic, log.main(), batch),
+                    heapBytes));
+        }
+        batches.forEach(this::keep);
+        return batches.get(0);
+    }
 
-private synchronized void keep(Batch batch) {
-if (kept.putIfAbsent(batch.first, batch) == null) { oldestFirst.add(batch.first); keptBytes += batch.heapBytes; }
-while (keptBytes > KEPT_BYTES_MAX && kept.size() > 1) { keptBytes -= kept.remove(oldestFirst.remove()).heapBytes; }
-}
+    private synchronized void keep(Batch batch) {
+        if (kept.putIfAbsent(batch.first, batch) == null) {
+            oldestFirst.add(batch.first);
+            keptBytes += batch.heapBytes;
+        }
+        while (keptBytes > KEPT_BYTES_MAX && kept.size() > 1) {
+            keptBytes -= kept.remove(oldestFirst.remove()).heapBytes;
+        }
+    }
 
-private synchronized Optional<Batch> remembered(Place place) {
-return Optional.ofNullable(kept.floorEntry(place)).map(Map.Entry::getValue).filter(batch -> batch.has(place));
-}
+    private synchronized Optional<Batch> remembered(Place place) {
+        return Optional.ofNullable(kept.floorEntry(place))
+                .map(Map.Entry::getValue)
+                .filter(batch -> batch.has(place));
+    }
 }

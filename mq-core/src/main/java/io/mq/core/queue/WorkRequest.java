@@ -1,9 +1,9 @@
 package io.mq.core.queue;
 
-import java.time.Duration;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,15 +15,28 @@ import java.util.Optional;
  * @param lease empty for the group's
  * @param takesKeyRuns whether it may be sent several messages of one key together
  */
-public record WorkRequest(String topic, String group, String consumerId, String client, StartPosition start, Optional<Duration> lease, boolean takesKeyRuns) {
-public WorkRequest {
-Names.requireValid("consumer_group", group, Names.CHARS_MAX);
-if (!consumerId.isEmpty()) { Names.requireValid("consumer_id", consumerId, Names.CHARS_MAX); }
-lease = lease.map(asked -> GroupSettings.requireLease("lease", asked));
-}
+public record WorkRequest(
+        String topic,
+        String group,
+        String consumerId,
+        String client,
+        StartPosition start,
+        Optional<Duration> lease,
+        boolean takesKeyRuns) {
+    public WorkRequest {
+        Names.requireValid("consumer_group", group, Names.CHARS_MAX);
+        if (!consumerId.isEmpty()) {
+            Names.requireValid("consumer_id", consumerId, Names.CHARS_MAX);
+        }
+        lease = lease.map(asked -> GroupSettings.requireLease("lease", asked));
+    }
 
-/** Of a single call. */
-public WorkRequest(String topic, String group, String consumerId, String client, Optional<Duration> lease) { this(topic, group, consumerId, client, StartPosition.EARLIEST, lease, false); }
+    /** Of a single call. */
+    public WorkRequest(String topic, String group, String consumerId, String client, Optional<Duration> lease) {
+        this(topic, group, consumerId, client, StartPosition.EARLIEST, lease, false);
+    }
 
-String name() { return consumerId.isEmpty() ? client : consumerId; }
+    String name() {
+        return consumerId.isEmpty() ? client : consumerId;
+    }
 }

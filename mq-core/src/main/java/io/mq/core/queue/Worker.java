@@ -9,12 +9,12 @@ import io.mq.core.error.BrokerException;
  * Called by one thread at a time, which must not be kept waiting.
  */
 public interface Worker {
-/** How many messages it can take now. When that grows, {@link Membership#resume} has to be called. */
-int room();
+    /** How many messages it can take now. When that grows, {@link Membership#resume} has to be called. */
+    int room();
 
-/** It has to open the parcel or release it. */
-void take(Parcel parcel);
+    /** It has to open the parcel or release it. */
+    void take(Parcel parcel);
 
-/** Nothing more follows. What it holds stays leased. */
-void end(BrokerException reason);
+    /** Nothing more follows. What it holds stays leased. */
+    void end(BrokerException reason);
 }

@@ -1,114 +1,142 @@
 package io.mq.core.session;
 
-import io.mq.core.queue.Settlement;
-import java.util.OptionalInt;
-import io.mq.core.backlog.RedriveProgress;
-import io.mq.core.access.Resource;
-import io.mq.core.queue.WorkRequest;
-import io.mq.core.queue.Parcel;
-import io.mq.core.queue.ListedMessage;
-import java.util.function.Function;
-import io.mq.core.queue.RedriveRequest;
-import java.nio.ByteBuffer;
-import io.mq.core.queue.Worker;
-import java.util.Optional;
-import io.mq.core.queue.MessagePlace;
-import java.time.Duration;
-import io.mq.core.queue.QueueOperations;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.queue.Listing;
-import io.mq.core.access.Operation;
-import java.util.function.Supplier;
-import java.util.List;
-import io.mq.core.queue.Membership;
-import io.mq.core.queue.Queues;
-import io.mq.core.broker.Broker;
-import java.util.concurrent.CompletableFuture;
 import io.mq.batch.Record.Header;
-import io.mq.core.queue.Explanation;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.broker.Broker;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.Explanation;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.Membership;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.Parcel;
+import io.mq.core.queue.QueueOperations;
+import io.mq.core.queue.Queues;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.Worker;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Queue groups as one caller has them: a {@link Session}'s part. Whoever may consume a group may set it up; what moves its messages
  * needs the right to seek it, and what shows them the right to consume their topic.
  */
 public final class QueueSession {
-private final Session session;
-private final Broker broker;
-private final Grant grant;
+    private final Session session;
+    private final Broker broker;
+    private final Grant grant;
 
-QueueSession(Session session, Broker broker) { this.session = session; this.broker = broker; this.grant = session.grant(); }
+    QueueSession(Session session, Broker broker) {
+        this.session = session;
+        this.broker = broker;
+        this.grant = session.grant();
+    }
 
-private void requireConsumer(String topic, String group) { grant.require(Operation.CONSUME, Kind.TOPIC, topic); grant.require(Operation.CONSUME, Kind.GROUP, group); }
+    private void requireConsumer(String topic, String group) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        grant.require(Operation.CONSUME, Kind.GROUP, group);
+    }
 
-private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
-return session.trail().change(grant.caller().name(), action, Resource.group(group).toString(), change);
-}
+    private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
+        return session.trail()
+                .change(grant.caller().name(), action, Resource.group(group).toString(), change);
+    }
 
-private <T> CompletableFuture<T> move(String action, String group, Function<QueueOperations, CompletableFuture<T>> change) {
-grant.require(Operation.SEEK, Kind.GROUP, group);
-return audited(action, group, () -> change.apply(broker.queues().operations()));
-}
+    private <T> CompletableFuture<T> move(
+            String action, String group, Function<QueueOperations, CompletableFuture<T>> change) {
+        grant.require(Operation.SEEK, Kind.GROUP, group);
+        return audited(action, group, () -> change.apply(broker.queues().operations()));
+    }
 
-/** For a door to choose how it serves a subscriber, who is asked for their rights then. */
-public boolean isQueue(String group) { return broker.isQueueGroup(group); }
+    /** For a door to choose how it serves a subscriber, who is asked for their rights then. */
+    public boolean isQueue(String group) {
+        return broker.isQueueGroup(group);
+    }
 
-/** Of a group of either kind. */
-public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change) {
-if (!grant.allows(Operation.SEEK, Kind.GROUP, group)) { grant.require(Operation.CONSUME, Kind.GROUP, group); }
-return audited("alter", group, () -> broker.groups().configurer().alter(group, change));
-}
+    /** Of a group of either kind. */
+    public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change) {
+        if (!grant.allows(Operation.SEEK, Kind.GROUP, group)) {
+            grant.require(Operation.CONSUME, Kind.GROUP, group);
+        }
+        return audited("alter", group, () -> broker.groups().configurer().alter(group, change));
+    }
 
-/** As {@link Queues#receive}. */
-public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
-requireConsumer(request.topic(), request.group());
-session.requireRoomToConsume();
-CompletableFuture<Parcel> received = broker.queues().receive(request, messagesMax, wait);
-var whenCounted = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
-return received;
-}
+    /** As {@link Queues#receive}. */
+    public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
+        requireConsumer(request.topic(), request.group());
+        session.requireRoomToConsume();
+        CompletableFuture<Parcel> received = broker.queues().receive(request, messagesMax, wait);
+        var whenCounted = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
+        return received;
+    }
 
-public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
-requireConsumer(request.topic(), request.group());
-return broker.queues().join(request, prefetch, worker);
-}
+    public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
+        requireConsumer(request.topic(), request.group());
+        return broker.queues().join(request, prefetch, worker);
+    }
 
-public CompletableFuture<List<Settlement.Result>> settle(String topic, String group, List<Settlement> settlements) {
-requireConsumer(topic, group);
-return broker.queues().settle(topic, group, settlements);
-}
+    public CompletableFuture<List<Settlement.Result>> settle(String topic, String group, List<Settlement> settlements) {
+        requireConsumer(topic, group);
+        return broker.queues().settle(topic, group, settlements);
+    }
 
-/** For a group of either kind. Through a filter, the answer tells of a message's headers. */
-public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message) {
-grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-grant.requireSight(Kind.GROUP, group);
-return broker.queues().operations().explain(topic, group, message, () -> broker.groups().describe(group).members());
-}
+    /** For a group of either kind. Through a filter, the answer tells of a message's headers. */
+    public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        grant.requireSight(Kind.GROUP, group);
+        return broker.queues()
+                .operations()
+                .explain(
+                        topic,
+                        group,
+                        message,
+                        () -> broker.groups().describe(group).members());
+    }
 
-public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {
-grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-grant.requireSight(Kind.GROUP, group);
-session.requireRoomToConsume();
-return broker.queues().operations().list(topic, group, request).thenApply(listing -> {
-listing.messages().forEach(listed -> session.consumed(1, listed.message().record().sizeInBytes()));
-return listing;
-});
-}
+    public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        grant.requireSight(Kind.GROUP, group);
+        session.requireRoomToConsume();
+        return broker.queues().operations().list(topic, group, request).thenApply(listing -> {
+            listing.messages()
+                    .forEach(listed ->
+                            session.consumed(1, listed.message().record().sizeInBytes()));
+            return listing;
+        });
+    }
 
-public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) { return move("free", group, queue -> queue.free(topic, group, messages)); }
+    public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
+        return move("free", group, queue -> queue.free(topic, group, messages));
+    }
 
-public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) { return move("skip", group, queue -> queue.skip(topic, group, messages)); }
+    public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
+        return move("skip", group, queue -> queue.skip(topic, group, messages));
+    }
 
-/** The group takes the new content for the topic's, so its author has to be one who may publish there. */
-public CompletableFuture<ListedMessage> edit(String topic, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
-grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
-return move("edit", group, queue -> queue.edit(topic, group, message, payload, headers));
-}
+    /** The group takes the new content for the topic's, so its author has to be one who may publish there. */
+    public CompletableFuture<ListedMessage> edit(
+            String topic, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        return move("edit", group, queue -> queue.edit(topic, group, message, payload, headers));
+    }
 
-public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {
-if (request.action() != RedriveRequest.Action.SHOW) { return move("redrive", group, queue -> queue.redrive(topic, group, request)); }
-grant.requireSight(Kind.GROUP, group);
-return broker.queues().operations().redrive(topic, group, request);
-}
+    public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {
+        if (request.action() != RedriveRequest.Action.SHOW) {
+            return move("redrive", group, queue -> queue.redrive(topic, group, request));
+        }
+        grant.requireSight(Kind.GROUP, group);
+        return broker.queues().operations().redrive(topic, group, request);
+    }
 }

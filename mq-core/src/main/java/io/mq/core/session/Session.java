@@ -1,6 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.message.Due;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
@@ -30,6 +29,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.Due;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -119,9 +119,11 @@ public final class Session {
         return sessions.administration(grant, trail);
     }
 
-    public QueueSession queues() { return new QueueSession(this, broker); }
+    public QueueSession queues() {
+        return new QueueSession(this, broker);
+    }
 
-// --- topics ---
+    // --- topics ---
 
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
         grant.require(Operation.CREATE, Kind.TOPIC, name);
@@ -248,9 +250,13 @@ public final class Session {
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
         published(batch.count(), batch.sizeInBytes());
-        return broker.batchPublisher().publish(topic, partition, batch, durability, due); }
+        return broker.batchPublisher().publish(topic, partition, batch, durability, due);
+    }
 
-public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) { grant.require(Operation.PUBLISH, Kind.TOPIC, topic); return broker.publisher().cancel(topic, scheduleId); }
+    public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) {
+        grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        return broker.publisher().cancel(topic, scheduleId);
+    }
 
     // --- messages out ---
 

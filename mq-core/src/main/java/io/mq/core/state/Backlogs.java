@@ -1,28 +1,28 @@
 package io.mq.core.state;
 
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.command.CopyMessagesCommand;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.SettleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import java.util.function.Function;
-import java.io.IOException;
-import io.mq.core.message.QueueId;
-import io.mq.core.message.PartitionId;
-import io.mq.core.backlog.Backlog;
-import java.nio.ByteBuffer;
-import java.util.concurrent.ConcurrentHashMap;
-import io.mq.core.command.SettleCommand;
 import io.mq.core.message.Names;
-import io.mq.core.command.LeaseCommand;
-import java.util.Optional;
-import java.util.List;
-import io.mq.core.command.CopyMessagesCommand;
-import java.util.Set;
-import java.util.Map;
-import io.mq.core.backlog.Item;
-import java.util.HashSet;
-import java.util.function.Supplier;
-import java.time.Instant;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.command.RedriveCommand;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The backlog of each queue group in each partition of the shard. One begins at its group's offset, and goes with that.
@@ -30,113 +30,165 @@ import io.mq.core.command.RedriveCommand;
  * <p>Changed by the state's thread, read by any.
  */
 public final class Backlogs implements StatePart, LogUser {
-public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("backlog_page");
+    public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("backlog_page");
 
-private final Catalog catalog;
-private final Logs logs;
-private final GroupOffsets offsets;
-private final Supplier<StateListener> listener;
-private final Map<QueueId, Backlog> byId = new ConcurrentHashMap<>();
-private final Set<Backlog> changed = new HashSet<>();
-private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
+    private final Catalog catalog;
+    private final Logs logs;
+    private final GroupOffsets offsets;
+    private final Supplier<StateListener> listener;
+    private final Map<QueueId, Backlog> byId = new ConcurrentHashMap<>();
+    private final Set<Backlog> changed = new HashSet<>();
+    private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
 
-Backlogs(Catalog catalog, Logs logs, GroupOffsets offsets, Supplier<StateListener> listener) {
-this.catalog = catalog; this.logs = logs; this.offsets = offsets; this.listener = listener;
-}
+    Backlogs(Catalog catalog, Logs logs, GroupOffsets offsets, Supplier<StateListener> listener) {
+        this.catalog = catalog;
+        this.logs = logs;
+        this.offsets = offsets;
+        this.listener = listener;
+    }
 
-/** Empty where the group has not begun in the partition. Before its first command, a backlog is made for each who asks. */
-public Optional<Backlog> find(QueueId queue) {
-return Optional.ofNullable(byId.get(queue)).or(() -> offsets.find(queue.group(), queue.partition()).map(start -> {
-Backlog backlog = Backlog.beginning(queue, start.offset());
-logs.find(queue.partition()).ifPresent(log -> backlog.truncated(queue.partition(), log.start()));
-return backlog;
-}));
-}
+    /** Empty where the group has not begun in the partition. Before its first command, a backlog is made for each who asks. */
+    public Optional<Backlog> find(QueueId queue) {
+        return Optional.ofNullable(byId.get(queue))
+                .or(() -> offsets.find(queue.group(), queue.partition()).map(start -> {
+                    Backlog backlog = Backlog.beginning(queue, start.offset());
+                    logs.find(queue.partition()).ifPresent(log -> backlog.truncated(queue.partition(), log.start()));
+                    return backlog;
+                }));
+    }
 
-public long heapBytes() { return byId.values().stream().mapToLong(Backlog::heapBytes).sum(); }
+    public long heapBytes() {
+        return byId.values().stream().mapToLong(Backlog::heapBytes).sum();
+    }
 
-/** Those that may have records in a log: in their partition's own, in its side log, or among their dead letters. */
-public List<Backlog> using(PartitionId log) {
-return catalog.find(log.topicId()).map(topic -> using(topic, log)).orElse(List.of());
-}
+    /** Those that may have records in a log: in their partition's own, in its side log, or among their dead letters. */
+    public List<Backlog> using(PartitionId log) {
+        return catalog.find(log.topicId()).map(topic -> using(topic, log)).orElse(List.of());
+    }
 
-private List<Backlog> using(Topic topic, PartitionId log) {
-Optional<Topic> origin = Names.originOfDeadLetters(topic.name()).flatMap(catalog::find);
-return byId.values().stream().filter(backlog -> {
-PartitionId own = backlog.id().partition();
-return own.equals(log.main()) || origin.filter(it -> it.id() == own.topicId()).flatMap(it -> topic.counterpart(it, own.partition())).equals(Optional.of(log));
-}).toList();
-}
+    private List<Backlog> using(Topic topic, PartitionId log) {
+        Optional<Topic> origin = Names.originOfDeadLetters(topic.name()).flatMap(catalog::find);
+        return byId.values().stream()
+                .filter(backlog -> {
+                    PartitionId own = backlog.id().partition();
+                    return own.equals(log.main())
+                            || origin.filter(it -> it.id() == own.topicId())
+                                    .flatMap(it -> topic.counterpart(it, own.partition()))
+                                    .equals(Optional.of(log));
+                })
+                .toList();
+    }
 
-@Override public void addRules(Rules rules) {
-rules.on(LeaseCommand.class, command -> change(command.queue(), command.now(), backlog -> backlog.lease(command)))
-.on(SettleCommand.class, command -> change(command.queue(), command.now(), backlog -> backlog.settle(command)))
-.on(RedriveCommand.class, command -> change(command.queue(), command.now(), backlog -> backlog.redrive(command)))
-.on(CopyMessagesCommand.class, this::copy);
-}
+    @Override
+    public void addRules(Rules rules) {
+        rules.on(
+                        LeaseCommand.class,
+                        command -> change(command.queue(), command.now(), backlog -> backlog.lease(command)))
+                .on(
+                        SettleCommand.class,
+                        command -> change(command.queue(), command.now(), backlog -> backlog.settle(command)))
+                .on(
+                        RedriveCommand.class,
+                        command -> change(command.queue(), command.now(), backlog -> backlog.redrive(command)))
+                .on(CopyMessagesCommand.class, this::copy);
+    }
 
-private <R> R change(QueueId queue, long now, Function<Backlog, R> change) {
-logs.require(queue.partition());
-Backlog backlog = find(queue).orElseThrow(() -> BrokerException.of(Reason.GROUP_NOT_FOUND,
-"consumer group '%s' has received nothing of this topic, or was deleted".formatted(queue.group()), Map.of("consumer_group", queue.group())));
-byId.putIfAbsent(queue, backlog);
-R answer = change.apply(backlog);
-offsets.follow(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
-changed(backlog);
-return answer;
-}
+    private <R> R change(QueueId queue, long now, Function<Backlog, R> change) {
+        logs.require(queue.partition());
+        Backlog backlog = find(queue)
+                .orElseThrow(() -> BrokerException.of(
+                        Reason.GROUP_NOT_FOUND,
+                        "consumer group '%s' has received nothing of this topic, or was deleted"
+                                .formatted(queue.group()),
+                        Map.of("consumer_group", queue.group())));
+        byId.putIfAbsent(queue, backlog);
+        R answer = change.apply(backlog);
+        offsets.follow(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
+        changed(backlog);
+        return answer;
+    }
 
-private void changed(Backlog backlog) { changed.add(backlog); listener.get().queueChanged(backlog.id()); }
+    private void changed(Backlog backlog) {
+        changed.add(backlog);
+        listener.get().queueChanged(backlog.id());
+    }
 
-private boolean copy(CopyMessagesCommand command) throws IOException {
-Backlog backlog = byId.get(command.queue());
-if (backlog == null || !backlog.accepts(command)) { return false; }
-backlog.copied(command, logs.append(catalog.require(command.target().topicId()), command.target(), command.batch()));
-changed(backlog);
-return true;
-}
+    private boolean copy(CopyMessagesCommand command) throws IOException {
+        Backlog backlog = byId.get(command.queue());
+        if (backlog == null || !backlog.accepts(command)) {
+            return false;
+        }
+        backlog.copied(
+                command, logs.append(catalog.require(command.target().topicId()), command.target(), command.batch()));
+        changed(backlog);
+        return true;
+    }
 
-void sought(QueueId queue, long offset) {
-Backlog backlog = byId.get(queue);
-if (backlog != null) {
-backlog.seek(offset);
-truncate(backlog, queue.partition(), logs.require(queue.partition()).start());
-}
-}
+    void sought(QueueId queue, long offset) {
+        Backlog backlog = byId.get(queue);
+        if (backlog != null) {
+            backlog.seek(offset);
+            truncate(backlog, queue.partition(), logs.require(queue.partition()).start());
+        }
+    }
 
-void forget(QueueId queue) {
-Backlog backlog = byId.remove(queue);
-if (backlog != null) {
-changed.remove(backlog);
-backlog.pageNumbers().forEach(number -> changes.remove(keyOf(backlog, number)));
-}
-}
+    void forget(QueueId queue) {
+        Backlog backlog = byId.remove(queue);
+        if (backlog != null) {
+            changed.remove(backlog);
+            backlog.pageNumbers().forEach(number -> changes.remove(keyOf(backlog, number)));
+        }
+    }
 
-@Override public long firstNeeded(PartitionId log) { return using(log).stream().mapToLong(backlog -> backlog.firstNeeded(log)).min().orElse(Long.MAX_VALUE); }
+    @Override
+    public long firstNeeded(PartitionId log) {
+        return using(log).stream()
+                .mapToLong(backlog -> backlog.firstNeeded(log))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
 
-@Override public void truncated(PartitionId log, long start) { using(log).forEach(backlog -> truncate(backlog, log, start)); }
+    @Override
+    public void truncated(PartitionId log, long start) {
+        using(log).forEach(backlog -> truncate(backlog, log, start));
+    }
 
-private void truncate(Backlog backlog, PartitionId log, long start) { backlog.truncated(log, start); changed(backlog); }
+    private void truncate(Backlog backlog, PartitionId log, long start) {
+        backlog.truncated(log, start);
+        changed(backlog);
+    }
 
-/** The topic's own backlogs have gone with their offsets; others may have had their dead letters in it. */
-@Override public void removeTopic(Topic topic) {
-for (int i = 0; i < topic.partitions(); i++) {
-PartitionId log = topic.partition(i);
-using(topic, log).forEach(backlog -> truncate(backlog, log, Long.MAX_VALUE));
-}
-}
+    /** The topic's own backlogs have gone with their offsets; others may have had their dead letters in it. */
+    @Override
+    public void removeTopic(Topic topic) {
+        for (int i = 0; i < topic.partitions(); i++) {
+            PartitionId log = topic.partition(i);
+            using(topic, log).forEach(backlog -> truncate(backlog, log, Long.MAX_VALUE));
+        }
+    }
 
-@Override public void load(StateImage image) {
-PageRows.byOwner(image.rows(PAGES), key -> new QueueId(key.group(), key.partition())).forEach((queue, pages) -> byId.put(queue, Backlog.load(queue, pages)));
-}
+    @Override
+    public void load(StateImage image) {
+        PageRows.byOwner(image.rows(PAGES), key -> new QueueId(key.group(), key.partition()))
+                .forEach((queue, pages) -> byId.put(queue, Backlog.load(queue, pages)));
+    }
 
-@Override public void takeChanges(StateDelta.Builder delta) {
-for (Backlog backlog : changed) { backlog.takeChanges().forEach((number, page) -> changes.set(keyOf(backlog, number), page)); }
-changed.clear();
-delta.add(PAGES, changes.take());
-}
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        for (Backlog backlog : changed) {
+            backlog.takeChanges().forEach((number, page) -> changes.set(keyOf(backlog, number), page));
+        }
+        changed.clear();
+        delta.add(PAGES, changes.take());
+    }
 
-private static PageKey keyOf(Backlog backlog, long page) { return new PageKey(backlog.id().group(), backlog.id().partition(), page); }
+    private static PageKey keyOf(Backlog backlog, long page) {
+        return new PageKey(backlog.id().group(), backlog.id().partition(), page);
+    }
 
-@Override public void clear() { byId.clear(); changed.clear(); }
+    @Override
+    public void clear() {
+        byId.clear();
+        changed.clear();
+    }
 }

@@ -1,20 +1,20 @@
 package io.mq.core.state;
 
-import io.mq.core.message.Lifetime;
-import io.mq.core.command.MirrorTopicCommand;
-import java.time.Instant;
-import io.mq.core.message.TopicConfig;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.CreateTopicCommand.Created;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,15 +28,15 @@ public final class Catalog implements StatePart {
 
     public static final StateTable<Integer, Topic> TOPICS = new TopicRows();
 
-/** Apart from their topics, whose rows older versions of mq read. */
-public static final StateTable<Integer, Lifetime> LIFETIMES = new LifetimeRows();
+    /** Apart from their topics, whose rows older versions of mq read. */
+    public static final StateTable<Integer, Lifetime> LIFETIMES = new LifetimeRows();
 
     private final List<StatePart> parts;
     private final Supplier<StateListener> listener;
     private final Map<String, Topic> byName = new ConcurrentHashMap<>();
     private final Map<Integer, Topic> byId = new ConcurrentHashMap<>();
     private final TableChanges<Integer, Topic> changes = new TableChanges<>();
-private final TableChanges<Integer, Lifetime> lifetimes = new TableChanges<>();
+    private final TableChanges<Integer, Lifetime> lifetimes = new TableChanges<>();
     private volatile int nextId;
 
     /** @param parts all of the state, this one included: each has something of a topic */
@@ -110,7 +110,8 @@ private final TableChanges<Integer, Lifetime> lifetimes = new TableChanges<>();
     @Override
     public void addRules(Rules rules) {
         rules.on(CreateTopicCommand.class, this::create)
-                .on(AlterTopicCommand.class, this::alter).on(MirrorTopicCommand.class, this::mirror)
+                .on(AlterTopicCommand.class, this::alter)
+                .on(MirrorTopicCommand.class, this::mirror)
                 .on(DeleteTopicCommand.class, command -> delete(require(command.topicId())))
                 .on(PutTopicCommand.class, command -> put(command.topic()));
     }
@@ -156,14 +157,22 @@ private final TableChanges<Integer, Lifetime> lifetimes = new TableChanges<>();
     }
 
     private Topic mirror(MirrorTopicCommand command) throws IOException {
-Topic origin = require(command.topicId());
-String name = origin.name() + Names.DEAD_LETTER_SUFFIX;
-Optional<Topic> present = find(name);
-Topic before = present.isPresent() ? present.get() : new Topic(nextId++, name, 0, TopicConfig.DEFAULTS, origin.segmentBytes(), Instant.ofEpochMilli(command.now()));
-return change(before.mirroring(origin), before.partitions());
-}
+        Topic origin = require(command.topicId());
+        String name = origin.name() + Names.DEAD_LETTER_SUFFIX;
+        Optional<Topic> present = find(name);
+        Topic before = present.isPresent()
+                ? present.get()
+                : new Topic(
+                        nextId++,
+                        name,
+                        0,
+                        TopicConfig.DEFAULTS,
+                        origin.segmentBytes(),
+                        Instant.ofEpochMilli(command.now()));
+        return change(before.mirroring(origin), before.partitions());
+    }
 
-private Topic put(Topic topic) throws IOException {
+    private Topic put(Topic topic) throws IOException {
         int partitions = find(topic.id()).map(Topic::partitions).orElse(0);
         Optional<Topic> namesake = find(topic.name()).filter(other -> other.id() != topic.id());
         if (namesake.isPresent() && namesake.get().id() > topic.id()) {
@@ -182,7 +191,10 @@ private Topic put(Topic topic) throws IOException {
             part.addPartitions(topic, partitionsBefore);
         }
         show(topic);
-        changes.put(topic.id(), topic);if (topic.config().lifetime().isSet()) { lifetimes.put(topic.id(), topic.config().lifetime()); }
+        changes.put(topic.id(), topic);
+        if (topic.config().lifetime().isSet()) {
+            lifetimes.put(topic.id(), topic.config().lifetime());
+        }
         listener.get().topicChanged(topic);
         return topic;
     }
@@ -202,20 +214,27 @@ private Topic put(Topic topic) throws IOException {
     public void removeTopic(Topic topic) {
         byName.remove(topic.name(), topic);
         byId.remove(topic.id());
-        changes.remove(topic.id());if (topic.config().lifetime().isSet()) { lifetimes.remove(topic.id()); }
+        changes.remove(topic.id());
+        if (topic.config().lifetime().isSet()) {
+            lifetimes.remove(topic.id());
+        }
     }
 
     @Override
     public void load(StateImage image) {
         nextId = image.nextTopicId();
-        topicsOf(image).forEach(this::show); }
+        topicsOf(image).forEach(this::show);
+    }
 
-/** The topics of a checkpoint, each with what other tables keep of it. */
-static List<Topic> topicsOf(StateImage image) {
-return image.rows(TOPICS).values().stream()
-.map(topic -> topic.with(image.rows(Placements.BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
-.map(topic -> topic.with(topic.partitions(), topic.config().withLifetime(image.rows(LIFETIMES).getOrDefault(topic.id(), Lifetime.UNSET)))).toList();
-}
+    /** The topics of a checkpoint, each with what other tables keep of it. */
+    static List<Topic> topicsOf(StateImage image) {
+        return image.rows(TOPICS).values().stream()
+                .map(topic -> topic.with(image.rows(Placements.BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
+                .map(topic -> topic.with(
+                        topic.partitions(),
+                        topic.config().withLifetime(image.rows(LIFETIMES).getOrDefault(topic.id(), Lifetime.UNSET))))
+                .toList();
+    }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {

@@ -1,7 +1,5 @@
 package io.mq.core.state;
 
-import java.time.Instant;
-import io.mq.core.message.QueueId;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -12,8 +10,10 @@ import io.mq.core.command.SeekCommand.Target;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentLog;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class GroupOffsets implements StatePart {
 
     private final Logs logs;
     private final GroupRecords records;
-private final Supplier<Backlogs> backlogs;
+    private final Supplier<Backlogs> backlogs;
     private final Supplier<StateListener> listener;
 
     private final Map<String, Map<PartitionId, GroupOffset>> byGroup = new ConcurrentHashMap<>();
@@ -39,7 +39,8 @@ private final Supplier<Backlogs> backlogs;
     /** Of partitions in which there is an offset. */
     private final Generations generations = new Generations();
 
-    GroupOffsets(Logs logs, GroupRecords records, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) { this.backlogs = backlogs;
+    GroupOffsets(Logs logs, GroupRecords records, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) {
+        this.backlogs = backlogs;
         this.logs = logs;
         this.records = records;
         this.listener = listener;
@@ -129,7 +130,8 @@ private final Supplier<Backlogs> backlogs;
             GroupOffset offset =
                     new GroupOffset(command.group(), target.partition(), target.offset(), "", command.soughtAt());
             change(offset);
-            generations.end(offset.key());backlogs.get().sought(new QueueId(command.group(), target.partition()), target.offset());
+            generations.end(offset.key());
+            backlogs.get().sought(new QueueId(command.group(), target.partition()), target.offset());
             sought.add(new Sought(
                     target.partition().partition(),
                     present.map(p -> OptionalLong.of(p.offset())).orElse(OptionalLong.empty()),
@@ -151,15 +153,20 @@ private final Supplier<Backlogs> backlogs;
 
     private void forget(GroupOffset offset) {
         changes.remove(offset.key());
-        generations.forget(offset.key());backlogs.get().forget(new QueueId(offset.group(), offset.partition()));
+        generations.forget(offset.key());
+        backlogs.get().forget(new QueueId(offset.group(), offset.partition()));
     }
 
     /** Has the offset of a queue group be that of its oldest unsettled message. */
-void follow(QueueId queue, long offset, Instant at) {
-if (find(queue.group(), queue.partition()).filter(present -> present.offset() != offset).isPresent()) { change(new GroupOffset(queue.group(), queue.partition(), offset, "", at)); }
-}
+    void follow(QueueId queue, long offset, Instant at) {
+        if (find(queue.group(), queue.partition())
+                .filter(present -> present.offset() != offset)
+                .isPresent()) {
+            change(new GroupOffset(queue.group(), queue.partition(), offset, "", at));
+        }
+    }
 
-private void change(GroupOffset offset) {
+    private void change(GroupOffset offset) {
         put(offset);
         changes.put(offset.key(), offset);
     }

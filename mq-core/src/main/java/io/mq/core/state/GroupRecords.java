@@ -1,17 +1,17 @@
 package io.mq.core.state;
 
-import io.mq.core.message.GroupSettings;
-import java.util.Collections;
-import java.time.Instant;
 import io.mq.core.command.ConfigureGroupCommand;
-import java.util.Set;
-import io.mq.core.filter.Filter;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.PutGroupRecordCommand;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Topic;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -19,16 +19,18 @@ import java.util.stream.Stream;
 public final class GroupRecords implements StatePart {
 
     public static final StateTable<String, GroupRecord> GROUPS = new GroupRecordRows();
-public static final StateTable<String, GroupSettings> SETTINGS = new GroupSettingsRows();
+    public static final StateTable<String, GroupSettings> SETTINGS = new GroupSettingsRows();
 
     private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
-private final Map<String, Configured> configured = new ConcurrentHashMap<>();
-private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+    private final Map<String, Configured> configured = new ConcurrentHashMap<>();
+    private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
 
-private record Configured(GroupSettings settings, Filter filter) {
-Configured(GroupSettings settings) { this(settings, Filter.parse(settings.filter())); }
-}
+    private record Configured(GroupSettings settings, Filter filter) {
+        Configured(GroupSettings settings) {
+            this(settings, Filter.parse(settings.filter()));
+        }
+    }
 
     GroupRecords() {}
 
@@ -37,14 +39,21 @@ Configured(GroupSettings settings) { this(settings, Filter.parse(settings.filter
     }
 
     /** Empty for a group that was never given any. */
-public Optional<GroupSettings> settings(String name) { return Optional.ofNullable(configured.get(name)).map(Configured::settings); }
+    public Optional<GroupSettings> settings(String name) {
+        return Optional.ofNullable(configured.get(name)).map(Configured::settings);
+    }
 
-Filter filter(String name) { Configured group = configured.get(name); return group == null ? Filter.ALL : group.filter; }
+    Filter filter(String name) {
+        Configured group = configured.get(name);
+        return group == null ? Filter.ALL : group.filter;
+    }
 
-/** The groups that have settings, as a view. */
-Set<String> configured() { return Collections.unmodifiableSet(configured.keySet()); }
+    /** The groups that have settings, as a view. */
+    Set<String> configured() {
+        return Collections.unmodifiableSet(configured.keySet());
+    }
 
-public Stream<GroupRecord> all() {
+    public Stream<GroupRecord> all() {
         return byName.values().stream();
     }
 
@@ -54,30 +63,42 @@ public Stream<GroupRecord> all() {
 
     @Override
     public void addRules(Rules rules) {
-        rules.on(PutGroupRecordCommand.class, command -> !configured.containsKey(command.group().name()) && put(command.group())).on(ConfigureGroupCommand.class, this::configure)
+        rules.on(
+                        PutGroupRecordCommand.class,
+                        command -> !configured.containsKey(command.group().name()) && put(command.group()))
+                .on(ConfigureGroupCommand.class, this::configure)
                 .on(
                         DeleteGroupRecordCommand.class,
                         command -> find(command.group())
                                 .filter(group -> group.createdAt().equals(command.createdAt()))
-                                .filter(group -> !configured.containsKey(group.name())).map(group -> delete(group.name()))
+                                .filter(group -> !configured.containsKey(group.name()))
+                                .map(group -> delete(group.name()))
                                 .orElse(false));
     }
 
     private boolean configure(ConfigureGroupCommand command) {
-String name = command.group();
-if (!settings(name).equals(command.expected())) { return false; }
-configured.put(name, new Configured(command.settings()));
-changedSettings.put(name, command.settings());
-put(new GroupRecord(name, command.settings().kind(), find(name).map(GroupRecord::createdAt).orElse(Instant.ofEpochMilli(command.now()))));
-return true;
-}
+        String name = command.group();
+        if (!settings(name).equals(command.expected())) {
+            return false;
+        }
+        configured.put(name, new Configured(command.settings()));
+        changedSettings.put(name, command.settings());
+        put(new GroupRecord(
+                name,
+                command.settings().kind(),
+                find(name).map(GroupRecord::createdAt).orElse(Instant.ofEpochMilli(command.now()))));
+        return true;
+    }
 
-private boolean put(GroupRecord group) {
+    private boolean put(GroupRecord group) {
         changes.put(group.name(), group);
         return byName.put(group.name(), group) == null;
     }
 
-    boolean delete(String name) {if (configured.remove(name) != null) { changedSettings.remove(name); }
+    boolean delete(String name) {
+        if (configured.remove(name) != null) {
+            changedSettings.remove(name);
+        }
         boolean wasThere = byName.remove(name) != null;
         if (wasThere) {
             changes.remove(name);
@@ -87,7 +108,8 @@ private boolean put(GroupRecord group) {
 
     @Override
     public void load(StateImage image) {
-        byName.putAll(image.rows(GROUPS));image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
+        byName.putAll(image.rows(GROUPS));
+        image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
     }
 
     @Override
@@ -97,7 +119,8 @@ private boolean put(GroupRecord group) {
 
     @Override
     public void clear() {
-        byName.clear();configured.clear();
+        byName.clear();
+        configured.clear();
     }
 
     @Override

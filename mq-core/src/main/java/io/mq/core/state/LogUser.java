@@ -4,9 +4,9 @@ import io.mq.core.message.PartitionId;
 
 /** A part of the state that refers to stored records. */
 interface LogUser {
-/** The lowest offset of a log that has to stay; {@link Long#MAX_VALUE} for none. */
-long firstNeeded(PartitionId log);
+    /** The lowest offset of a log that has to stay; {@link Long#MAX_VALUE} for none. */
+    long firstNeeded(PartitionId log);
 
-/** A log has given up its records below an offset. */
-default void truncated(PartitionId log, long start) {}
+    /** A log has given up its records below an offset. */
+    default void truncated(PartitionId log, long start) {}
 }

@@ -49,7 +49,7 @@ public final class Logs implements StatePart {
     private final Supplier<StateListener> listener;
 
     private final List<LogUser> users = new ArrayList<>();
-private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>();
+    private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>();
 
     /** Logs with batches that are applied and not yet in their segments. */
     private final Map<PartitionId, SegmentLog> unrevealed = new LinkedHashMap<>();
@@ -113,21 +113,25 @@ private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>
     }
 
     /** The lowest offset of a log that a queue or a schedule needs; {@link Long#MAX_VALUE} for none. */
-public long firstNeeded(PartitionId log) { return users.stream().mapToLong(user -> user.firstNeeded(log)).min().orElse(Long.MAX_VALUE); }
+    public long firstNeeded(PartitionId log) {
+        return users.stream().mapToLong(user -> user.firstNeeded(log)).min().orElse(Long.MAX_VALUE);
+    }
 
-void usedBy(LogUser user) { users.add(user); }
+    void usedBy(LogUser user) {
+        users.add(user);
+    }
 
-/** Appends what another part's command carries, and answers its first offset. A side log comes with its first batch. */
-long append(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
-if (!byPartition.containsKey(log)) {
-require(log.main());
-keys.requireStorable(log.topicId(), batch);
-open(topic, log, LogState.NEW);
-}
-return append(new AppendCommand(log, batch)).baseOffset();
-}
+    /** Appends what another part's command carries, and answers its first offset. A side log comes with its first batch. */
+    long append(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
+        if (!byPartition.containsKey(log)) {
+            require(log.main());
+            keys.requireStorable(log.topicId(), batch);
+            open(topic, log, LogState.NEW);
+        }
+        return append(new AppendCommand(log, batch)).baseOffset();
+    }
 
-private Appended append(AppendCommand command) throws IOException {
+    private Appended append(AppendCommand command) throws IOException {
         PartitionId partition = command.partition();
         SegmentLog log = require(partition);
         RecordBatch batch = command.batch();
@@ -160,9 +164,9 @@ private Appended append(AppendCommand command) throws IOException {
 
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
-        
-log.advanceStart(Math.min(command.logStart(), firstNeeded(command.partition())));
-users.forEach(user -> user.truncated(command.partition(), log.start()));
+
+        log.advanceStart(Math.min(command.logStart(), firstNeeded(command.partition())));
+        users.forEach(user -> user.truncated(command.partition(), log.start()));
         changed.put(command.partition(), log);
         listener.get().startAdvanced(log);
         return new Advanced(log.start());
@@ -236,7 +240,8 @@ users.forEach(user -> user.truncated(command.partition(), log.start()));
     @Override
     public void removeTopic(Topic topic) {
         List<SegmentLog> removed = new ArrayList<>();
-        for (PartitionId partition : topic.logs().toList()) { SegmentLog log = byPartition.remove(partition);
+        for (PartitionId partition : topic.logs().toList()) {
+            SegmentLog log = byPartition.remove(partition);
             if (log != null) {
                 removed.add(log);
                 unrevealed.remove(partition);
@@ -250,8 +255,14 @@ users.forEach(user -> user.truncated(command.partition(), log.start()));
     /** @throws CorruptFileException where a log holds less than the checkpoint had forced */
     @Override
     public void load(StateImage image) throws IOException {
-        for (Topic topic : Catalog.topicsOf(image)) { open(topic, 0, image.rows(LOGS));
-for (PartitionId side : topic.logs().filter(log -> log.isSide() && image.rows(LOGS).containsKey(log)).toList()) { open(topic, side, image.rows(LOGS).get(side)); } }
+        for (Topic topic : Catalog.topicsOf(image)) {
+            open(topic, 0, image.rows(LOGS));
+            for (PartitionId side : topic.logs()
+                    .filter(log -> log.isSide() && image.rows(LOGS).containsKey(log))
+                    .toList()) {
+                open(topic, side, image.rows(LOGS).get(side));
+            }
+        }
     }
 
     @Override

@@ -1,30 +1,36 @@
 package io.mq.core.state;
 
-import java.io.DataOutput;
-import java.util.function.Function;
-import java.util.Map;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import java.util.stream.Collectors;
 import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Pages of bytes that only their part of the state can read. */
 final class PageRows extends StateTable<PageKey, ByteBuffer> {
-PageRows(String name) { super(name, 7); }
+    PageRows(String name) {
+        super(name, 7);
+    }
 
-/** The pages of a table by their numbers, for each one that has some. */
-static <T> Map<T, Map<Long, ByteBuffer>> byOwner(Map<PageKey, ByteBuffer> rows, Function<PageKey, T> owner) {
-return rows.keySet().stream().collect(Collectors.groupingBy(owner, Collectors.toMap(PageKey::number, rows::get)));
-}
+    /** The pages of a table by their numbers, for each one that has some. */
+    static <T> Map<T, Map<Long, ByteBuffer>> byOwner(Map<PageKey, ByteBuffer> rows, Function<PageKey, T> owner) {
+        return rows.keySet().stream()
+                .collect(Collectors.groupingBy(owner, Collectors.toMap(PageKey::number, rows::get)));
+    }
 
-@Override void write(DataOutput out, PageKey key, ByteBuffer page) throws IOException {
-out.writeUTF(key.group());
-LogRows.write(out, key.partition());
-out.writeLong(key.number());
-writeBytes(out, page.array());
-}
+    @Override
+    void write(DataOutput out, PageKey key, ByteBuffer page) throws IOException {
+        out.writeUTF(key.group());
+        LogRows.write(out, key.partition());
+        out.writeLong(key.number());
+        writeBytes(out, page.array());
+    }
 
-@Override Map.Entry<PageKey, ByteBuffer> read(DataInput in, int version) throws IOException {
-return Map.entry(new PageKey(in.readUTF(), LogRows.readPartition(in), in.readLong()), ByteBuffer.wrap(readBytes(in)));
-}
+    @Override
+    Map.Entry<PageKey, ByteBuffer> read(DataInput in, int version) throws IOException {
+        return Map.entry(
+                new PageKey(in.readUTF(), LogRows.readPartition(in), in.readLong()), ByteBuffer.wrap(readBytes(in)));
+    }
 }

@@ -15,7 +15,8 @@ final class PlacementRows extends StateTable<Integer, Placement> {
 
     @Override
     void write(DataOutput out, Integer topicId, Placement placement) throws IOException {
-        out.writeInt(topicId); writeBytes(out, placement.toBytes());
+        out.writeInt(topicId);
+        writeBytes(out, placement.toBytes());
     }
 
     @Override

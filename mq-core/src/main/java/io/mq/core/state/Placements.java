@@ -4,7 +4,6 @@ import io.mq.core.command.Levels;
 import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,8 +21,6 @@ public final class Placements implements StatePart {
     Placements(FeatureLevel level) {
         this.level = level;
     }
-
-    
 
     private boolean areKept() {
         return level.level() >= Levels.SCALE_OUT;

@@ -37,8 +37,8 @@ public final class ShardState implements StateMachine {
     private final FeatureLevel level = new FeatureLevel();
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
-private final Backlogs backlogs;
-private final Timetables timetables;
+    private final Backlogs backlogs;
+    private final Timetables timetables;
 
     /** The catalog is the first to forget a topic and the last to have it: whoever finds one there finds all of it. */
     private final List<StatePart> parts = new ArrayList<>();
@@ -52,10 +52,22 @@ private final Timetables timetables;
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, groups, this::backlogs, () -> listener);
-backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
-timetables = new Timetables(catalog, logs);
-logs.usedBy(backlogs); logs.usedBy(timetables);
-        parts.addAll(List.of(catalog, offsets, backlogs, timetables, producers, logs, level, access, keys, groups, new Placements(level)));
+        backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
+        timetables = new Timetables(catalog, logs);
+        logs.usedBy(backlogs);
+        logs.usedBy(timetables);
+        parts.addAll(List.of(
+                catalog,
+                offsets,
+                backlogs,
+                timetables,
+                producers,
+                logs,
+                level,
+                access,
+                keys,
+                groups,
+                new Placements(level)));
         parts.forEach(part -> part.addRules(rules));
         rules.on(BarrierCommand.class, barrier -> true);
         rules.requireComplete();
@@ -139,11 +151,15 @@ logs.usedBy(backlogs); logs.usedBy(timetables);
         return groups;
     }
 
-    public Backlogs backlogs() { return backlogs; }
+    public Backlogs backlogs() {
+        return backlogs;
+    }
 
-public Timetables timetables() { return timetables; }
+    public Timetables timetables() {
+        return timetables;
+    }
 
-public ProducerStates producers() {
+    public ProducerStates producers() {
         return producers;
     }
 

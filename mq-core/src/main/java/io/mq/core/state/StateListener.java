@@ -1,7 +1,7 @@
 package io.mq.core.state;
 
-import io.mq.core.message.QueueId;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentLog;
 
@@ -47,6 +47,6 @@ public interface StateListener {
     /** Some node has begun a generation of a partition in a group. */
     default void assigned(String group, PartitionId partition) {}
 
-/** Messages of a queue may have become ready, or members may hold fewer. */
-default void queueChanged(QueueId queue) {}
+    /** Messages of a queue may have become ready, or members may hold fewer. */
+    default void queueChanged(QueueId queue) {}
 }

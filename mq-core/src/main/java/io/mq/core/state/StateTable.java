@@ -33,11 +33,18 @@ public abstract class StateTable<K, V> {
     /** @param version of the {@link StateImageCodec} that has written the row */
     abstract Map.Entry<K, V> read(DataInput in, int version) throws IOException;
 
-    static void writeBytes(DataOutput out, byte[] bytes) throws IOException { out.writeInt(bytes.length); out.write(bytes); }
+    static void writeBytes(DataOutput out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
 
-static byte[] readBytes(DataInput in) throws IOException { byte[] bytes = new byte[in.readInt()]; in.readFully(bytes); return bytes; }
+    static byte[] readBytes(DataInput in) throws IOException {
+        byte[] bytes = new byte[in.readInt()];
+        in.readFully(bytes);
+        return bytes;
+    }
 
-@Override
+    @Override
     public String toString() {
         return name;
     }

@@ -17,7 +17,11 @@ public final class StateTables {
             TopicKeys.KEYS,
             Generations.LATEST,
             Placements.BY_TOPIC,
-            GroupRecords.GROUPS, GroupRecords.SETTINGS, Catalog.LIFETIMES, Backlogs.PAGES, Timetables.PAGES);
+            GroupRecords.GROUPS,
+            GroupRecords.SETTINGS,
+            Catalog.LIFETIMES,
+            Backlogs.PAGES,
+            Timetables.PAGES);
 
     private StateTables() {}
 }

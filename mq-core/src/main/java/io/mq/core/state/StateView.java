@@ -1,23 +1,23 @@
 package io.mq.core.state;
 
-import java.util.Comparator;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.backlog.Backlog;
-import java.util.stream.IntStream;
-import io.mq.core.message.QueueId;
-import io.mq.core.filter.Filter;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.storage.SegmentLog;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,14 +29,15 @@ import java.util.stream.Stream;
 public final class StateView {
 
     private final Catalog catalog;
-private final GroupRecords records;
+    private final GroupRecords records;
 
     /** All shards, the first included. */
     private final List<ShardState> shards;
 
     public StateView(List<ShardState> shards) {
         this.shards = List.copyOf(shards);
-        this.catalog = shards.get(0).catalog();this.records = shards.get(0).groups();
+        this.catalog = shards.get(0).catalog();
+        this.records = shards.get(0).groups();
     }
 
     // --- topics ---
@@ -160,41 +161,64 @@ private final GroupRecords records;
 
     /** Whether the group has committed something or has settings. */
     public boolean hasGroup(String group) {
-        return records.configured().contains(group) || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
+        return records.configured().contains(group)
+                || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
     }
 
     /** How many groups there are at the most: one counts for its settings, and for each shard that it has offsets in. */
     public int groupCount() {
-        return records.configured().size() + shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
+        return records.configured().size()
+                + shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
     }
 
+    public GroupSettings settings(String group) {
+        return records.settings(group).orElse(GroupSettings.DEFAULTS);
+    }
 
-public GroupSettings settings(String group) { return records.settings(group).orElse(GroupSettings.DEFAULTS); }
+    public Filter filter(String group) {
+        return records.filter(group);
+    }
 
-public Filter filter(String group) { return records.filter(group); }
+    /** The topics in which a group has offsets, by name. */
+    public List<Topic> topicsOf(String group) {
+        return offsets(group)
+                .map(offset -> offset.partition().topicId())
+                .distinct()
+                .flatMap(id -> topic(id).stream())
+                .sorted(Comparator.comparing(Topic::name))
+                .toList();
+    }
 
-/** The topics in which a group has offsets, by name. */
-public List<Topic> topicsOf(String group) {
-return offsets(group).map(offset -> offset.partition().topicId()).distinct().flatMap(id -> topic(id).stream()).sorted(Comparator.comparing(Topic::name)).toList();
-}
+    // --- queues and schedules ---
 
-// --- queues and schedules ---
+    public List<String> queueGroups() {
+        return records.configured().stream()
+                .filter(group -> settings(group).isQueue())
+                .toList();
+    }
 
-public List<String> queueGroups() { return records.configured().stream().filter(group -> settings(group).isQueue()).toList(); }
+    /** Empty where the group has not begun in the partition. */
+    public Optional<Backlog> backlog(String group, Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition)).backlogs().find(new QueueId(group, topic.partition(partition)));
+    }
 
-/** Empty where the group has not begun in the partition. */
-public Optional<Backlog> backlog(String group, Topic topic, int partition) {
-return shards.get(topic.shardOf(partition)).backlogs().find(new QueueId(group, topic.partition(partition)));
-}
+    public List<Backlog> backlogs(String group, Topic topic) {
+        return IntStream.range(0, topic.partitions())
+                .boxed()
+                .flatMap(partition -> backlog(group, topic, partition).stream())
+                .toList();
+    }
 
-public List<Backlog> backlogs(String group, Topic topic) {
-return IntStream.range(0, topic.partitions()).boxed().flatMap(partition -> backlog(group, topic, partition).stream()).toList();
-}
+    /** What all backlogs take of the heap. */
+    public long backlogBytes() {
+        return shards.stream().mapToLong(shard -> shard.backlogs().heapBytes()).sum();
+    }
 
-/** What all backlogs take of the heap. */
-public long backlogBytes() { return shards.stream().mapToLong(shard -> shard.backlogs().heapBytes()).sum(); }
+    public Stream<Timetable> timetables() {
+        return shards.stream().flatMap(shard -> shard.timetables().all());
+    }
 
-public Stream<Timetable> timetables() { return shards.stream().flatMap(shard -> shard.timetables().all()); }
-
-public List<Timetable> timetables(Topic topic, int partition) { return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition)); }
+    public List<Timetable> timetables(Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition));
+    }
 }

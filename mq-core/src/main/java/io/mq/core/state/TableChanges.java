@@ -1,9 +1,9 @@
 package io.mq.core.state;
 
-import java.util.Optional;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Notes what changes in a table between two checkpoints. Confined to the state's thread. */
@@ -23,9 +23,11 @@ final class TableChanges<K, V> {
     }
 
     /** @param value empty for a row that is gone */
-void set(K key, Optional<V> value) { value.ifPresentOrElse(present -> put(key, present), () -> remove(key)); }
+    void set(K key, Optional<V> value) {
+        value.ifPresentOrElse(present -> put(key, present), () -> remove(key));
+    }
 
-/** Everything noted since the last call. */
+    /** Everything noted since the last call. */
     TableDelta<K, V> take() {
         TableDelta<K, V> taken = new TableDelta<>(removed, put);
         removed = new HashSet<>();

@@ -1,22 +1,22 @@
 package io.mq.core.state;
 
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
-import java.util.Map;
-import java.util.Optional;
 import io.mq.core.message.PartitionId;
-import java.util.HashSet;
-import java.util.TreeMap;
+import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
-import java.util.List;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import io.mq.core.message.Expiry;
-import java.util.Set;
-import java.util.TreeSet;
-import io.mq.core.message.Place;
-import java.util.NavigableSet;
-import java.util.NavigableMap;
 import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Which messages of one side log wait, in pages of its offsets. The due times of a full page go into the log itself; the heap keeps a
@@ -25,155 +25,213 @@ import java.util.BitSet;
  * <p>Changed by the state's thread, read by any.
  */
 public final class Timetable {
-private static final int PAGE_OFFSETS = 1024;
-private static final long ON_HEAP = -1;
+    private static final int PAGE_OFFSETS = 1024;
+    private static final long ON_HEAP = -1;
 
-private final PartitionId log;
-private final NavigableMap<Long, Page> pages = new TreeMap<>();
-private final NavigableSet<Long> onHeap = new TreeSet<>();
-private final Set<Long> changed = new HashSet<>();
-private long waiting;
+    private final PartitionId log;
+    private final NavigableMap<Long, Page> pages = new TreeMap<>();
+    private final NavigableSet<Long> onHeap = new TreeSet<>();
+    private final Set<Long> changed = new HashSet<>();
+    private long waiting;
 
-/** Nothing is due before. */
-private long nextDue = Expiry.NEVER;
+    /** Nothing is due before. */
+    private long nextDue = Expiry.NEVER;
 
-/**
- * A page as it was when somebody looked.
- *
- * @param nextDue nothing of it is due before
- * @param waiting by position in the page
- * @param stored the record that has its due times; empty while they are in {@code dueTimes}
- */
-public record PageView(PartitionId log, long number, long nextDue, BitSet waiting, Optional<Place> stored, ByteBuffer dueTimes) {
-public Place place(int position) { return new Place(log, number * PAGE_OFFSETS + position); }
-}
+    /**
+     * A page as it was when somebody looked.
+     *
+     * @param nextDue nothing of it is due before
+     * @param waiting by position in the page
+     * @param stored the record that has its due times; empty while they are in {@code dueTimes}
+     */
+    public record PageView(
+            PartitionId log, long number, long nextDue, BitSet waiting, Optional<Place> stored, ByteBuffer dueTimes) {
+        public Place place(int position) {
+            return new Place(log, number * PAGE_OFFSETS + position);
+        }
+    }
 
-private static final class Page {
-BitSet waiting = new BitSet();
-long nextDue = Expiry.NEVER;
-long storedAt = ON_HEAP;
-long[] dueTimes = {};
+    private static final class Page {
+        BitSet waiting = new BitSet();
+        long nextDue = Expiry.NEVER;
+        long storedAt = ON_HEAP;
+        long[] dueTimes = {};
 
-void pack(Packer out) { out.add(nextDue).add(storedAt); packNumbers(out, waiting.toLongArray()); packNumbers(out, dueTimes); }
-}
+        void pack(Packer out) {
+            out.add(nextDue).add(storedAt);
+            packNumbers(out, waiting.toLongArray());
+            packNumbers(out, dueTimes);
+        }
+    }
 
-Timetable(PartitionId log) { this.log = log; }
+    Timetable(PartitionId log) {
+        this.log = log;
+    }
 
-Timetable(PartitionId log, Map<Long, ByteBuffer> stored) {
-this(log);
-stored.forEach((number, bytes) -> {
-Unpacker in = new Unpacker(bytes.duplicate());
-Page page = new Page();
-page.nextDue = in.nextLong();
-page.storedAt = in.nextLong();
-page.waiting = BitSet.valueOf(unpackNumbers(in));
-page.dueTimes = unpackNumbers(in);
-pages.put(number, page);
-waiting += page.waiting.cardinality();
-nextDue = Math.min(nextDue, page.nextDue);
-if (page.storedAt == ON_HEAP) { onHeap.add(number); }
-});
-}
+    Timetable(PartitionId log, Map<Long, ByteBuffer> stored) {
+        this(log);
+        stored.forEach((number, bytes) -> {
+            Unpacker in = new Unpacker(bytes.duplicate());
+            Page page = new Page();
+            page.nextDue = in.nextLong();
+            page.storedAt = in.nextLong();
+            page.waiting = BitSet.valueOf(unpackNumbers(in));
+            page.dueTimes = unpackNumbers(in);
+            pages.put(number, page);
+            waiting += page.waiting.cardinality();
+            nextDue = Math.min(nextDue, page.nextDue);
+            if (page.storedAt == ON_HEAP) {
+                onHeap.add(number);
+            }
+        });
+    }
 
-/** Writes each as its difference from the one before. */
-private static void packNumbers(Packer out, long[] numbers) {
-out.add(numbers.length);
-for (int i = 0; i < numbers.length; i++) { out.add(numbers[i] - (i == 0 ? 0 : numbers[i - 1])); }
-}
+    /** Writes each as its difference from the one before. */
+    private static void packNumbers(Packer out, long[] numbers) {
+        out.add(numbers.length);
+        for (int i = 0; i < numbers.length; i++) {
+            out.add(numbers[i] - (i == 0 ? 0 : numbers[i - 1]));
+        }
+    }
 
-/** Reads {@link PageView#dueTimes}, too. */
-public static long[] unpackNumbers(Unpacker in) {
-long[] numbers = new long[in.nextInt()];
-for (int i = 0; i < numbers.length; i++) { numbers[i] = in.nextLong() + (i == 0 ? 0 : numbers[i - 1]); }
-return numbers;
-}
+    /** Reads {@link PageView#dueTimes}, too. */
+    public static long[] unpackNumbers(Unpacker in) {
+        long[] numbers = new long[in.nextInt()];
+        for (int i = 0; i < numbers.length; i++) {
+            numbers[i] = in.nextLong() + (i == 0 ? 0 : numbers[i - 1]);
+        }
+        return numbers;
+    }
 
-synchronized void add(long baseOffset, int count, long dueAt) {
-for (long offset = baseOffset; offset < baseOffset + count; ) {
-long number = offset / PAGE_OFFSETS;
-int from = positionOf(offset);
-int to = (int) Math.min(PAGE_OFFSETS, from + baseOffset + count - offset);
-Page page = pages.computeIfAbsent(number, absent -> new Page());
-if (page.dueTimes.length < to) { page.dueTimes = Arrays.copyOf(page.dueTimes, Math.min(PAGE_OFFSETS, 2 * to)); }
-Arrays.fill(page.dueTimes, from, to, dueAt);
-page.waiting.set(from, to);
-page.nextDue = Math.min(page.nextDue, dueAt);
-onHeap.add(number);
-changed.add(number);
-offset += to - from;
-}
-waiting += count;
-nextDue = Math.min(nextDue, dueAt);
-}
+    synchronized void add(long baseOffset, int count, long dueAt) {
+        for (long offset = baseOffset; offset < baseOffset + count; ) {
+            long number = offset / PAGE_OFFSETS;
+            int from = positionOf(offset);
+            int to = (int) Math.min(PAGE_OFFSETS, from + baseOffset + count - offset);
+            Page page = pages.computeIfAbsent(number, absent -> new Page());
+            if (page.dueTimes.length < to) {
+                page.dueTimes = Arrays.copyOf(page.dueTimes, Math.min(PAGE_OFFSETS, 2 * to));
+            }
+            Arrays.fill(page.dueTimes, from, to, dueAt);
+            page.waiting.set(from, to);
+            page.nextDue = Math.min(page.nextDue, dueAt);
+            onHeap.add(number);
+            changed.add(number);
+            offset += to - from;
+        }
+        waiting += count;
+        nextDue = Math.min(nextDue, dueAt);
+    }
 
-private static int positionOf(long offset) { return (int) (offset % PAGE_OFFSETS); }
+    private static int positionOf(long offset) {
+        return (int) (offset % PAGE_OFFSETS);
+    }
 
-synchronized boolean isWaiting(long offset) {
-Page page = pages.get(offset / PAGE_OFFSETS);
-return page != null && page.waiting.get(positionOf(offset));
-}
+    synchronized boolean isWaiting(long offset) {
+        Page page = pages.get(offset / PAGE_OFFSETS);
+        return page != null && page.waiting.get(positionOf(offset));
+    }
 
-/** @param offsets of messages that wait */
-synchronized void remove(List<Long> offsets) {
-offsets.forEach(offset -> pages.get(offset / PAGE_OFFSETS).waiting.clear(positionOf(offset)));
-waiting -= offsets.size();
-offsets.stream().map(offset -> offset / PAGE_OFFSETS).distinct().forEach(number -> {
-Page page = pages.get(number);
-changed.add(number);
-if (page.waiting.isEmpty()) { pages.remove(number); onHeap.remove(number); }
-else if (page.storedAt == ON_HEAP) { page.nextDue = page.waiting.stream().mapToLong(position -> page.dueTimes[position]).min().orElseThrow(); }
-});
-}
+    /** @param offsets of messages that wait */
+    synchronized void remove(List<Long> offsets) {
+        offsets.forEach(offset -> pages.get(offset / PAGE_OFFSETS).waiting.clear(positionOf(offset)));
+        waiting -= offsets.size();
+        offsets.stream().map(offset -> offset / PAGE_OFFSETS).distinct().forEach(number -> {
+            Page page = pages.get(number);
+            changed.add(number);
+            if (page.waiting.isEmpty()) {
+                pages.remove(number);
+                onHeap.remove(number);
+            } else if (page.storedAt == ON_HEAP) {
+                page.nextDue = page.waiting.stream()
+                        .mapToLong(position -> page.dueTimes[position])
+                        .min()
+                        .orElseThrow();
+            }
+        });
+    }
 
-/** Nothing of a page whose times are stored is due before this. */
-synchronized void postpone(long number, long dueAt) {
-Page page = pages.get(number);
-if (page != null) { page.nextDue = dueAt; changed.add(number); }
-}
+    /** Nothing of a page whose times are stored is due before this. */
+    synchronized void postpone(long number, long dueAt) {
+        Page page = pages.get(number);
+        if (page != null) {
+            page.nextDue = dueAt;
+            changed.add(number);
+        }
+    }
 
-synchronized boolean isOnHeap(long number) { return onHeap.contains(number); }
+    synchronized boolean isOnHeap(long number) {
+        return onHeap.contains(number);
+    }
 
-synchronized void stored(long number, long offset) {
-Page page = pages.get(number);
-page.storedAt = offset;
-page.dueTimes = new long[0];
-onHeap.remove(number);
-changed.add(number);
-}
+    synchronized void stored(long number, long offset) {
+        Page page = pages.get(number);
+        page.storedAt = offset;
+        page.dueTimes = new long[0];
+        onHeap.remove(number);
+        changed.add(number);
+    }
 
-public PartitionId log() { return log; }
+    public PartitionId log() {
+        return log;
+    }
 
-public synchronized long waiting() { return waiting; }
+    public synchronized long waiting() {
+        return waiting;
+    }
 
-/** {@link Long#MAX_VALUE} where nothing waits. A page's due times lie behind its messages, and so stay as long as they do. */
-public synchronized long firstWaiting() {
-return pages.isEmpty() ? Long.MAX_VALUE : pages.firstKey() * PAGE_OFFSETS + pages.firstEntry().getValue().waiting.nextSetBit(0);
-}
+    /** {@link Long#MAX_VALUE} where nothing waits. A page's due times lie behind its messages, and so stay as long as they do. */
+    public synchronized long firstWaiting() {
+        return pages.isEmpty()
+                ? Long.MAX_VALUE
+                : pages.firstKey() * PAGE_OFFSETS
+                        + pages.firstEntry().getValue().waiting.nextSetBit(0);
+    }
 
-/** Whether {@link #due} or {@link #full} may have something. */
-public synchronized boolean hasWork(long now) { return nextDue <= now || onHeap.size() > 1; }
+    /** Whether {@link #due} or {@link #full} may have something. */
+    public synchronized boolean hasWork(long now) {
+        return nextDue <= now || onHeap.size() > 1;
+    }
 
-/** The pages that may have something due. */
-public synchronized List<PageView> due(long now) {
-nextDue = pages.values().stream().mapToLong(page -> page.nextDue).min().orElse(Expiry.NEVER);
-return pages.entrySet().stream().filter(page -> page.getValue().nextDue <= now).map(page -> view(page.getKey())).toList();
-}
+    /** The pages that may have something due. */
+    public synchronized List<PageView> due(long now) {
+        nextDue = pages.values().stream().mapToLong(page -> page.nextDue).min().orElse(Expiry.NEVER);
+        return pages.entrySet().stream()
+                .filter(page -> page.getValue().nextDue <= now)
+                .map(page -> view(page.getKey()))
+                .toList();
+    }
 
-/** Some pages whose due times are to be stored: nothing is added to them any more. */
-public synchronized List<PageView> full(int max) {
-return onHeap.stream().limit(Math.min(max, Math.max(0, onHeap.size() - 1))).map(this::view).toList();
-}
+    /** Some pages whose due times are to be stored: nothing is added to them any more. */
+    public synchronized List<PageView> full(int max) {
+        return onHeap.stream()
+                .limit(Math.min(max, Math.max(0, onHeap.size() - 1)))
+                .map(this::view)
+                .toList();
+    }
 
-private PageView view(long number) {
-Page page = pages.get(number);
-return new PageView(log, number, page.nextDue, (BitSet) page.waiting.clone(), page.storedAt == ON_HEAP ? Optional.empty() : Optional.of(new Place(log, page.storedAt)),
-Packer.pack(out -> packNumbers(out, page.dueTimes)));
-}
+    private PageView view(long number) {
+        Page page = pages.get(number);
+        return new PageView(
+                log,
+                number,
+                page.nextDue,
+                (BitSet) page.waiting.clone(),
+                page.storedAt == ON_HEAP ? Optional.empty() : Optional.of(new Place(log, page.storedAt)),
+                Packer.pack(out -> packNumbers(out, page.dueTimes)));
+    }
 
-synchronized void clear() { changed.addAll(pages.keySet()); pages.clear(); onHeap.clear(); waiting = 0; }
+    synchronized void clear() {
+        changed.addAll(pages.keySet());
+        pages.clear();
+        onHeap.clear();
+        waiting = 0;
+    }
 
-synchronized void takeChanges(TableChanges<PageKey, ByteBuffer> changes) {
-changed.forEach(number -> changes.set(new PageKey("", log, number), Optional.ofNullable(pages.get(number)).map(page -> Packer.pack(page::pack))));
-changed.clear();
-}
+    synchronized void takeChanges(TableChanges<PageKey, ByteBuffer> changes) {
+        changed.forEach(number -> changes.set(
+                new PageKey("", log, number),
+                Optional.ofNullable(pages.get(number)).map(page -> Packer.pack(page::pack))));
+        changed.clear();
+    }
 }

@@ -1,82 +1,130 @@
 package io.mq.core.state;
 
-import io.mq.core.message.Lane;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Objects;
 import io.mq.batch.RecordBatch;
-import java.io.IOException;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.message.PartitionId;
-import java.nio.ByteBuffer;
-import java.util.stream.Stream;
 import io.mq.core.command.ScheduleCommand;
-import java.util.Optional;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.Arrays;
-import java.util.Map;
-import io.mq.core.message.Topic;
 import io.mq.core.command.StoreDueTimesCommand;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.message.Lane;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The scheduled messages of the shard, by the side logs in which they wait. Changed by the state's thread, read by any. */
 public final class Timetables implements StatePart, LogUser {
-public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("timetable_page");
+    public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("timetable_page");
 
-private final Catalog catalog;
-private final Logs logs;
-private final Map<PartitionId, Timetable> byLog = new ConcurrentHashMap<>();
-private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
+    private final Catalog catalog;
+    private final Logs logs;
+    private final Map<PartitionId, Timetable> byLog = new ConcurrentHashMap<>();
+    private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
 
-Timetables(Catalog catalog, Logs logs) { this.catalog = catalog; this.logs = logs; }
+    Timetables(Catalog catalog, Logs logs) {
+        this.catalog = catalog;
+        this.logs = logs;
+    }
 
-public Stream<Timetable> all() { return byLog.values().stream(); }
+    public Stream<Timetable> all() {
+        return byLog.values().stream();
+    }
 
-public List<Timetable> of(PartitionId partition) {
-return byLog.isEmpty() ? List.of() : Arrays.stream(Lane.values()).map(partition::side).map(byLog::get).filter(Objects::nonNull).toList();
-}
+    public List<Timetable> of(PartitionId partition) {
+        return byLog.isEmpty()
+                ? List.of()
+                : Arrays.stream(Lane.values())
+                        .map(partition::side)
+                        .map(byLog::get)
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
 
-private Optional<Timetable> find(PartitionId log) { return Optional.ofNullable(byLog.get(log)); }
+    private Optional<Timetable> find(PartitionId log) {
+        return Optional.ofNullable(byLog.get(log));
+    }
 
-@Override public void addRules(Rules rules) {
-rules.on(ScheduleCommand.class, this::schedule).on(StoreDueTimesCommand.class, this::store).on(UnscheduleCommand.class, this::unschedule);
-}
+    @Override
+    public void addRules(Rules rules) {
+        rules.on(ScheduleCommand.class, this::schedule)
+                .on(StoreDueTimesCommand.class, this::store)
+                .on(UnscheduleCommand.class, this::unschedule);
+    }
 
-private long append(PartitionId log, RecordBatch batch) throws IOException { return logs.append(catalog.require(log.topicId()), log, batch); }
+    private long append(PartitionId log, RecordBatch batch) throws IOException {
+        return logs.append(catalog.require(log.topicId()), log, batch);
+    }
 
-private long schedule(ScheduleCommand command) throws IOException {
-long baseOffset = append(command.log(), command.batch());
-byLog.computeIfAbsent(command.log(), Timetable::new).add(baseOffset, command.batch().count(), command.dueAt());
-return baseOffset;
-}
+    private long schedule(ScheduleCommand command) throws IOException {
+        long baseOffset = append(command.log(), command.batch());
+        byLog.computeIfAbsent(command.log(), Timetable::new)
+                .add(baseOffset, command.batch().count(), command.dueAt());
+        return baseOffset;
+    }
 
-private boolean store(StoreDueTimesCommand command) throws IOException {
-Optional<Timetable> timetable = find(command.log()).filter(found -> found.isOnHeap(command.page()));
-if (timetable.isPresent()) { timetable.get().stored(command.page(), append(command.log(), command.batch())); }
-return timetable.isPresent();
-}
+    private boolean store(StoreDueTimesCommand command) throws IOException {
+        Optional<Timetable> timetable = find(command.log()).filter(found -> found.isOnHeap(command.page()));
+        if (timetable.isPresent()) {
+            timetable.get().stored(command.page(), append(command.log(), command.batch()));
+        }
+        return timetable.isPresent();
+    }
 
-private boolean unschedule(UnscheduleCommand command) throws IOException {
-if (!command.messages().stream().allMatch(this::isWaiting)) { return false; }
-if (command.batch().isPresent()) { append(command.partition(), command.batch().get()); }
-command.messages().stream().collect(Collectors.groupingBy(Place::log, Collectors.mapping(Place::offset, Collectors.toList()))).forEach((log, offsets) -> byLog.get(log).remove(offsets));
-command.pages().forEach(next -> find(next.log()).ifPresent(timetable -> timetable.postpone(next.page(), next.at())));
-return true;
-}
+    private boolean unschedule(UnscheduleCommand command) throws IOException {
+        if (!command.messages().stream().allMatch(this::isWaiting)) {
+            return false;
+        }
+        if (command.batch().isPresent()) {
+            append(command.partition(), command.batch().get());
+        }
+        command.messages().stream()
+                .collect(Collectors.groupingBy(Place::log, Collectors.mapping(Place::offset, Collectors.toList())))
+                .forEach((log, offsets) -> byLog.get(log).remove(offsets));
+        command.pages()
+                .forEach(next -> find(next.log()).ifPresent(timetable -> timetable.postpone(next.page(), next.at())));
+        return true;
+    }
 
-private boolean isWaiting(Place message) { return find(message.log()).filter(timetable -> timetable.isWaiting(message.offset())).isPresent(); }
+    private boolean isWaiting(Place message) {
+        return find(message.log())
+                .filter(timetable -> timetable.isWaiting(message.offset()))
+                .isPresent();
+    }
 
-@Override public long firstNeeded(PartitionId log) { return find(log).map(Timetable::firstWaiting).orElse(Long.MAX_VALUE); }
+    @Override
+    public long firstNeeded(PartitionId log) {
+        return find(log).map(Timetable::firstWaiting).orElse(Long.MAX_VALUE);
+    }
 
-@Override public void removeTopic(Topic topic) {
-topic.logs().map(byLog::remove).filter(Objects::nonNull).forEach(timetable -> { timetable.clear(); timetable.takeChanges(changes); });
-}
+    @Override
+    public void removeTopic(Topic topic) {
+        topic.logs().map(byLog::remove).filter(Objects::nonNull).forEach(timetable -> {
+            timetable.clear();
+            timetable.takeChanges(changes);
+        });
+    }
 
-@Override public void load(StateImage image) {
-PageRows.byOwner(image.rows(PAGES), PageKey::partition).forEach((log, pages) -> byLog.put(log, new Timetable(log, pages)));
-}
+    @Override
+    public void load(StateImage image) {
+        PageRows.byOwner(image.rows(PAGES), PageKey::partition)
+                .forEach((log, pages) -> byLog.put(log, new Timetable(log, pages)));
+    }
 
-@Override public void takeChanges(StateDelta.Builder delta) { all().forEach(timetable -> timetable.takeChanges(changes)); delta.add(PAGES, changes.take()); }
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        all().forEach(timetable -> timetable.takeChanges(changes));
+        delta.add(PAGES, changes.take());
+    }
 
-@Override public void clear() { byLog.clear(); }
+    @Override
+    public void clear() {
+        byLog.clear();
+    }
 }

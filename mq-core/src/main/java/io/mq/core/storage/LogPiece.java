@@ -45,7 +45,7 @@ public final class LogPiece {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
             // Where the records cannot be asked, the next segment decides: this one would stay for ever otherwise.
-// One that was replaced meanwhile can be asked the next time.
+            // One that was replaced meanwhile can be asked the next time.
             return segment.isReplaced();
         }
     }

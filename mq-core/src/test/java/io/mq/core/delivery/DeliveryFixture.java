@@ -80,7 +80,17 @@ final class DeliveryFixture {
                 new AppendWaiters(),
                 () -> NOW.plus(clockError),
                 nanos::get,
-                (topic, messages, bytes, delayMillis) -> delays.add(delayMillis),
+                new DeliveryListener() {
+                    @Override
+                    public void delivered(Topic topic, int messages, long bytes, long delayMillis) {
+                        delays.add(delayMillis);
+                    }
+
+                    @Override
+                    public void passedOver(Topic topic, long messages) {
+                        throw new AssertionError("nothing is unreadable");
+                    }
+                },
                 readFailures::add,
                 new SliceOpener(id -> {
                     throw new AssertionError("nothing is sealed");

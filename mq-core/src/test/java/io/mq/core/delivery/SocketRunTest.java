@@ -2,8 +2,11 @@ package io.mq.core.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Topic;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +72,23 @@ class SocketRunTest {
         fixture.disk().setWatcher((file, bytesMax) -> {});
         pool.runAll();
         assertThat(subscriber.offsets()).containsExactly(0L);
+    }
+
+    @Test
+    void filteringIsLeftToThePoolWhereOthersGetTheirTurn() {
+        subscription.cancel();
+        fixture.apply(new ConfigureGroupCommand("g", Optional.empty(), GroupSettings.DEFAULTS.withFilter("FALSE"), 0));
+        Subscription filtered = fixture.join("g", "a", topic, subscriber);
+        pool.runAll();
+        publish(1);
+        socket.runAll();
+        assertThat(filtered.position(topic.partition(0))).hasValue(0);
+        publish(2999);
+        pool.runOne();
+        assertThat(filtered.position(topic.partition(0)).orElseThrow()).isBetween(1L, 2000L);
+        pool.runAll();
+        assertThat(filtered.position(topic.partition(0))).hasValue(3000);
+        assertThat(subscriber.offsets()).isEmpty();
     }
 
     @Test

@@ -1,17 +1,17 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.message.Lifetime;
-import io.mq.core.state.Timetables;
-import io.mq.core.state.Placements;
-import io.mq.core.state.Catalog;
-import io.mq.core.message.Placement;
-import io.mq.core.state.Backlogs;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.Placement;
+import io.mq.core.state.Backlogs;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.Placements;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
+import io.mq.core.state.Timetables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,7 +40,11 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new TopicKeyTable(),
             new GroupGenerationTable(),
             new TopicBytesTable<>(Placements.BY_TOPIC, 10, "parts", Placement::toBytes, Placement::fromBytes),
-            new GroupRecordTable(), new GroupSettingsTable(), new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes), new PageTable(Backlogs.PAGES), new PageTable(Timetables.PAGES));
+            new GroupRecordTable(),
+            new GroupSettingsTable(),
+            new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes),
+            new PageTable(Backlogs.PAGES),
+            new PageTable(Timetables.PAGES));
 
     private final Path directory;
     private final DerbyDatabase database;

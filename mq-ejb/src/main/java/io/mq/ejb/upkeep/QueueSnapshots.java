@@ -1,33 +1,49 @@
 package io.mq.ejb.upkeep;
 
-import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.List;
 import io.mq.core.queue.QueueFigures;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.List;
 
 /** The figures of queue groups as metrics. Each node has them all. */
 final class QueueSnapshots {
-private final GaugeSnapshot.Builder messages = gauge("mq_queue_messages", "Messages of a queue group, by their state.");
-private final GaugeSnapshot.Builder oldest = gauge("mq_queue_oldest_age_seconds", "Age of the oldest message that is neither done nor dead.");
-private final GaugeSnapshot.Builder bytes = gauge("mq_queue_state_bytes", "What a queue group's state takes of the heap.");
-private final GaugeSnapshot.Builder paused = gauge("mq_queue_paused_partitions", "Partitions that hand out nothing new; the group's problems say why.");
-private final CounterSnapshot.Builder ended = CounterSnapshot.builder().name("mq_queue_ended_messages").help("Messages that have left a queue group since its beginning, by how.");
+    private final GaugeSnapshot.Builder messages =
+            gauge("mq_queue_messages", "Messages of a queue group, by their state.");
+    private final GaugeSnapshot.Builder oldest =
+            gauge("mq_queue_oldest_age_seconds", "Age of the oldest message that is neither done nor dead.");
+    private final GaugeSnapshot.Builder bytes =
+            gauge("mq_queue_state_bytes", "What a queue group's state takes of the heap.");
+    private final GaugeSnapshot.Builder paused =
+            gauge("mq_queue_paused_partitions", "Partitions that hand out nothing new; the group's problems say why.");
+    private final CounterSnapshot.Builder ended = CounterSnapshot.builder()
+            .name("mq_queue_ended_messages")
+            .help("Messages that have left a queue group since its beginning, by how.");
 
-private static GaugeSnapshot.Builder gauge(String name, String help) { return GaugeSnapshot.builder().name(name).help(help); }
+    private static GaugeSnapshot.Builder gauge(String name, String help) {
+        return GaugeSnapshot.builder().name(name).help(help);
+    }
 
-void add(String group, QueueFigures queue) {
-Labels labels = Labels.of("group", group, "topic", queue.topic());
-queue.counts().forEach((state, count) -> {
-Labels ofState = labels.add("state", state.toString());
-if (QueueFigures.ENDS.contains(state)) { ended.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder().labels(ofState).value((double) count).build()); }
-else { messages.dataPoint(StatusCollector.point(ofState, (double) count)); }
-});
-oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
-bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
-paused.dataPoint(StatusCollector.point(labels, queue.pauses().size()));
-}
+    void add(String group, QueueFigures queue) {
+        Labels labels = Labels.of("group", group, "topic", queue.topic());
+        queue.counts().forEach((state, count) -> {
+            Labels ofState = labels.add("state", state.toString());
+            if (QueueFigures.ENDS.contains(state)) {
+                ended.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .labels(ofState)
+                        .value((double) count)
+                        .build());
+            } else {
+                messages.dataPoint(StatusCollector.point(ofState, (double) count));
+            }
+        });
+        oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
+        bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
+        paused.dataPoint(StatusCollector.point(labels, queue.pauses().size()));
+    }
 
-List<MetricSnapshot> build() { return List.of(messages.build(), oldest.build(), bytes.build(), paused.build(), ended.build()); }
+    List<MetricSnapshot> build() {
+        return List.of(messages.build(), oldest.build(), bytes.build(), paused.build(), ended.build());
+    }
 }

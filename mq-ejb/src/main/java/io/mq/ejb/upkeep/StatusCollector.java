@@ -97,7 +97,9 @@ final class StatusCollector implements MultiCollector {
         all.add(topicGauge(
                 "mq_topic_partitions", "Partitions.", topics, t -> t.topic().partitions()));
         all.add(topicGauge("mq_topic_messages", "Messages kept.", topics, TopicDescription::messages));
-        all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));all.add(topicGauge("mq_topic_scheduled_messages", "Messages that are not due yet.", topics, TopicDescription::scheduled));
+        all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));
+        all.add(topicGauge(
+                "mq_topic_scheduled_messages", "Messages that are not due yet.", topics, TopicDescription::scheduled));
         all.add(topicCounter("mq_topic_published_messages", "Published.", topics, TopicFigures::publishedMessages));
         all.add(topicCounter("mq_topic_published_bytes", "Published.", topics, TopicFigures::publishedBytes));
         all.add(topicCounter(
@@ -116,9 +118,10 @@ final class StatusCollector implements MultiCollector {
         GaugeSnapshot.Builder members =
                 GaugeSnapshot.builder().name("mq_group_members").help("Members now.");
         QueueSnapshots queues = new QueueSnapshots();
-for (String name : broker.groups().names()) {
+        for (String name : broker.groups().names()) {
             try {
-                GroupDescription group = broker.groups().describe(name);group.queues().forEach(queue -> queues.add(name, queue));
+                GroupDescription group = broker.groups().describe(name);
+                group.queues().forEach(queue -> queues.add(name, queue));
                 lagByTopic(group)
                         .forEach((topic, messages) ->
                                 lag.dataPoint(point(Labels.of("group", name, "topic", topic), (double) messages)));
@@ -129,7 +132,8 @@ for (String name : broker.groups().names()) {
             }
         }
         all.add(lag.build());
-        all.add(members.build());all.addAll(queues.build());
+        all.add(members.build());
+        all.addAll(queues.build());
     }
 
     private static Map<String, Long> lagByTopic(GroupDescription group) {

@@ -3,7 +3,9 @@ package io.mq.web.request;
 import io.mq.core.config.DurationText;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import jakarta.json.bind.annotation.JsonbProperty;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +58,13 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     static Field declared(String name, Class<?> type, Annotation... annotations) {
         return new Field(name, type, find(Required.class, annotations).isPresent(), find(Within.class, annotations));
+    }
+
+    /** What a member of a body is called. */
+    public static String nameOf(RecordComponent member) {
+        return find(JsonbProperty.class, member.getAccessor().getAnnotations())
+                .map(JsonbProperty::value)
+                .orElse(member.getName());
     }
 
     static <A extends Annotation> Optional<A> find(Class<A> wanted, Annotation... annotations) {

@@ -52,6 +52,9 @@ public class JsonBody implements MessageBodyReader<Record> {
     }
 
     static <T extends Record> T read(Class<T> type, String text) {
+        if (text.isBlank() && type.isAnnotationPresent(MayBeEmpty.class)) {
+            return read(type, "{}");
+        }
         if (text.isBlank()) {
             throw Field.invalid("body", "is empty, a JSON object is expected");
         }
@@ -87,7 +90,9 @@ public class JsonBody implements MessageBodyReader<Record> {
             }
             isGiven[member] = true;
             Event first = parser.next();
-values[member] = field.type() == List.class && first != Event.VALUE_NULL ? list(parser, first, field.name(), members.elementType(member)) : value(parser, first, field);
+            values[member] = field.type() == List.class && first != Event.VALUE_NULL
+                    ? list(parser, first, field.name(), members.elementType(member))
+                    : value(parser, first, field);
         }
         for (int member = 0; member < values.length; member++) {
             if (values[member] == null) {
@@ -119,21 +124,23 @@ values[member] = field.type() == List.class && first != Event.VALUE_NULL ? list(
         };
     }
 
-/** A list of texts or objects; one alone may stand without brackets. */
-private static List<Object> list(JsonParser parser, Event first, String name, Class<?> type) {
-if (first != Event.START_ARRAY) { return List.of(element(parser, first, name, type)); }
-List<Object> elements = new ArrayList<>();
-for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
-elements.add(element(parser, event, type.isRecord() ? name + "[" + elements.size() + "]" : name, type));
-}
-return elements;
-}
+    /** A list of texts or objects; one alone may stand without brackets. */
+    private static List<Object> list(JsonParser parser, Event first, String name, Class<?> type) {
+        if (first != Event.START_ARRAY) {
+            return List.of(element(parser, first, name, type));
+        }
+        List<Object> elements = new ArrayList<>();
+        for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
+            elements.add(element(parser, event, type.isRecord() ? name + "[" + elements.size() + "]" : name, type));
+        }
+        return elements;
+    }
 
-private static Object element(JsonParser parser, Event event, String name, Class<?> type) {
-Field field = new Field(name, type, true, Optional.empty());
-Object value = value(parser, event, field);
-return value == null ? field.absent() : value;
-}
+    private static Object element(JsonParser parser, Event event, String name, Class<?> type) {
+        Field field = new Field(name, type, true, Optional.empty());
+        Object value = value(parser, event, field);
+        return value == null ? field.absent() : value;
+    }
 
     private static Map<String, String> texts(JsonParser parser, String name) {
         Map<String, String> texts = new LinkedHashMap<>();

@@ -1,9 +1,9 @@
 package io.mq.web.request;
 
-import java.lang.reflect.ParameterizedType;
 import io.mq.core.error.BrokerException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,8 @@ final class Members<T extends Record> {
     private Members(Class<T> type) {
         RecordComponent[] components = type.getRecordComponents();
         fields = Arrays.stream(components)
-                .map(component -> Field.declared(component.getName(), component.getType(), component.getAnnotations()))
+                .map(component ->
+                        Field.declared(Field.nameOf(component), component.getType(), component.getAnnotations()))
                 .toList();
         names = fields.stream().map(Field::name).toList();
         allNames = fields.stream().flatMap(Members::allNames).toList();
@@ -56,13 +57,14 @@ final class Members<T extends Record> {
                 : Stream.of(field.name());
     }
 
-/** What a member that is a list has in it. */
-Class<?> elementType(int member) {
-ParameterizedType list = (ParameterizedType) constructor.getDeclaringClass().getRecordComponents()[member].getGenericType();
-return (Class<?>) list.getActualTypeArguments()[0];
-}
+    /** What a member that is a list has in it. */
+    Class<?> elementType(int member) {
+        ParameterizedType list = (ParameterizedType)
+                constructor.getDeclaringClass().getRecordComponents()[member].getGenericType();
+        return (Class<?>) list.getActualTypeArguments()[0];
+    }
 
-int count() {
+    int count() {
         return fields.size();
     }
 

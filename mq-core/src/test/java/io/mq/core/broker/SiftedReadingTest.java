@@ -1,0 +1,277 @@
+package io.mq.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.Record.Header;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.batch.Records;
+import io.mq.core.delivery.PartitionSlice;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Due;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What readers of the log get of filtered and expired messages. A message's payload begins with its offset. */
+class SiftedReadingTest {
+
+    private static final Header WANTED = new Header("wanted", "true");
+    private static final Header OTHER = new Header("wanted", "false");
+    private static final Header BRIEF = new Header(Expiry.HEADER, "1000");
+
+    private BrokerFixture fixture;
+    private long end;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        fixture = new BrokerFixture(directory.resolve("data"));
+        fixture.start();
+        fixture.create("t", 1);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        fixture.close();
+    }
+
+    private void publish(Compression compression, List<Header> oneForEachMessage) {
+        BatchBuilder batch = new BatchBuilder(compression);
+        oneForEachMessage.forEach(header -> batch.add(Records.record("k", end++ + " ".repeat(500), header)));
+        fixture.broker()
+                .batchPublisher()
+                .publish("t", OptionalInt.of(0), batch.build(), Optional.empty(), Due.NOW)
+                .join();
+    }
+
+    private void publish(Header... headers) {
+        publish(Compression.NONE, List.of(headers));
+    }
+
+    private void publishStretch(Header header) {
+        for (int i = 0; i < 10; i++) {
+            publish(Compression.NONE, Collections.nCopies(200, header));
+        }
+    }
+
+    private void filter(String group, String text) {
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter(
+                        group,
+                        new GroupSettings.Change(
+                                Optional.empty(),
+                                Optional.of(text),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()))
+                .join();
+    }
+
+    private void topicTtl(Duration ttl) {
+        fixture.broker()
+                .topics()
+                .alter("t", 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.of(ttl), Optional.empty())))
+                .join();
+    }
+
+    /** Reads the bytes as a client does; what is wrong with them ends its subscription. */
+    private static final class BatchReader implements Subscriber {
+        final List<Long> offsets = new CopyOnWriteArrayList<>();
+        final int credit;
+        volatile BrokerException failure;
+        long expected;
+
+        BatchReader(int credit) {
+            this.credit = credit;
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public int readBytesMax() {
+            return 20_000;
+        }
+
+        @Override
+        public PartitionSlice.Taken take(PartitionSlice offered) {
+            PartitionSlice slice = offered.upTo(credit);
+            List<Long> sent = offsetsIn(slice.bytes());
+            assertThat(slice.fromOffset()).isEqualTo(expected);
+            assertThat(sent).hasSize(slice.records()).hasSize(slice.whole().messages());
+            expected = sent.get(sent.size() - 1) + 1;
+            offsets.addAll(sent);
+            return slice.whole();
+        }
+
+        @Override
+        public void end(BrokerException reason) {
+            failure = reason;
+        }
+
+        void awaitOffsets(List<Long> wanted) {
+            await().untilAsserted(
+                            () -> assertThat(offsets).as("ended by %s", failure).isEqualTo(wanted));
+        }
+    }
+
+    private static List<Long> offsetsIn(ByteBuffer bytes) {
+        List<Long> offsets = new ArrayList<>();
+        for (int at = 0; at < bytes.limit(); at += RecordBatch.frameSize(bytes, at)) {
+            RecordBatch batch = RecordBatch.wrap(bytes.slice(at, RecordBatch.frameSize(bytes, at)));
+            assertThat(batch.damage()).isEmpty();
+            long offset = batch.baseOffset();
+            for (ByteBuffer record : batch.records()) {
+                assertThat(StandardCharsets.UTF_8
+                                .decode(RecordCodec.payload(record))
+                                .toString())
+                        .startsWith(offset + " ");
+                offsets.add(offset++);
+            }
+        }
+        return offsets;
+    }
+
+    private BatchReader consume(String group, int credit) {
+        BatchReader reader = new BatchReader(credit);
+        fixture.join(group, "", "t", reader);
+        return reader;
+    }
+
+    private void assertSubscriberGets(String group, List<Long> offsets) {
+        RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
+        fixture.join(group, "", "t", subscriber);
+        await().untilAsserted(() -> assertThat(subscriber.offsets()).isEqualTo(offsets));
+    }
+
+    private CompletableFuture<List<Long>> fetch(Duration wait) {
+        return fixture.broker()
+                .reader()
+                .fetch("t", 0, 0, 1, 1, wait)
+                .thenApply(fetched ->
+                        fetched.messages().stream().map(Fetched.Message::offset).toList());
+    }
+
+    @Test
+    void groupsGetWhatMatchesOfAnyBatchesWithAnyCredit() {
+        Random random = new Random(1);
+        publishStretch(OTHER);
+        List<Long> wanted = new ArrayList<>();
+        for (int batch = 0; batch < 60; batch++) {
+            int tenths = random.nextInt(11);
+            List<Header> headers = random.ints(1 + random.nextInt(120), 0, 10)
+                    .mapToObj(n -> n < tenths ? WANTED : OTHER)
+                    .toList();
+            IntStream.range(0, headers.size())
+                    .filter(i -> headers.get(i).equals(WANTED))
+                    .forEach(i -> wanted.add(end + i));
+            publish(Compression.values()[batch % Compression.values().length], headers);
+        }
+        for (int credit : new int[] {1, 7, 100_000}) {
+            filter("g" + credit, "wanted");
+            consume("g" + credit, credit).awaitOffsets(wanted);
+        }
+        filter("s", "wanted");
+        assertSubscriberGets("s", wanted);
+    }
+
+    @Test
+    void changedFilterReachesAConnectedReader() {
+        BatchReader reader = consume("g", 100);
+        publish(OTHER);
+        reader.awaitOffsets(List.of(0L));
+        filter("g", "wanted");
+        publish(OTHER, WANTED, OTHER);
+        reader.awaitOffsets(List.of(0L, 2L));
+        filter("g", "");
+        publish(OTHER);
+        reader.awaitOffsets(List.of(0L, 2L, 4L));
+    }
+
+    @Test
+    void changedTtlReachesAConnectedReader() {
+        RecordingSubscriber subscriber = new RecordingSubscriber(1);
+        Subscription subscription = fixture.join("g", "", "t", subscriber);
+        publishStretch(OTHER);
+        await().until(() -> subscriber.offsets().size() == 1);
+        topicTtl(Duration.ofSeconds(1));
+        fixture.passTime(Duration.ofMillis(1));
+        publish(OTHER);
+        fixture.passTime(Duration.ofMillis(999));
+        subscriber.grant(9);
+        subscription.resume();
+
+        await().untilAsserted(() -> assertThat(subscriber.offsets()).containsExactly(0L, 2000L));
+        consume("", 100).awaitOffsets(List.of(2000L));
+        assertThat(fetch(Duration.ZERO).join()).containsExactly(2000L);
+        assertThat(offsetsIn(fixture.broker()
+                        .reader()
+                        .fetchBatches("t", 0, 0, 1000, Duration.ZERO)
+                        .join()
+                        .batches()))
+                .containsExactly(2000L);
+    }
+
+    @Test
+    void largerBatchesStayUnreadUnlessTheTopicHasATtl() {
+        publish(BRIEF);
+        publish(BRIEF, OTHER);
+        fixture.passTime(Duration.ofSeconds(1));
+        publish(BRIEF);
+
+        assertSubscriberGets("", List.of(2L, 3L));
+        consume("", 100).awaitOffsets(List.of(1L, 2L, 3L));
+        topicTtl(Duration.ofDays(1));
+        consume("", 100).awaitOffsets(List.of(2L, 3L));
+    }
+
+    @Test
+    void fetchGetsPastAnExpiredStretchAndWaitsAtItsEnd() {
+        publishStretch(BRIEF);
+        fixture.passTime(Duration.ofSeconds(1));
+        CompletableFuture<List<Long>> waiting = fetch(Duration.ofSeconds(30));
+        assertThat(fetch(Duration.ZERO).join()).isEmpty();
+        publish(OTHER);
+        assertThat(waiting.join()).containsExactly(2000L);
+        assertThat(fixture.broker()
+                        .reader()
+                        .peek("t", 0, StartPosition.EARLIEST, 9, 9999)
+                        .join()
+                        .messages())
+                .hasSize(1);
+    }
+}

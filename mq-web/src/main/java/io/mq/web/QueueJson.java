@@ -1,0 +1,177 @@
+package io.mq.web;
+
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.config.DurationText;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.web.AccessJson.Explanation;
+import io.mq.web.MessageJson.Content;
+import io.mq.web.request.Field;
+import io.mq.web.request.MayBeEmpty;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** What people see of a queue group's messages and do with them, in JSON. */
+final class QueueJson {
+
+    private QueueJson() {}
+
+    /** @param partition 0 where it is missing */
+    public record Place(Integer partition, @Required Long offset) {
+
+        static List<MessagePlace> read(List<Place> places) {
+            return places.stream()
+                    .map(place -> new MessagePlace(place.partition == null ? 0 : place.partition, place.offset))
+                    .toList();
+        }
+    }
+
+    public record Explained(
+            String state,
+            String text,
+            int attempts,
+            String consumerId,
+            String until,
+            String since,
+            Long behindOffset,
+            String cause,
+            String reason,
+            Place deadLetter) {
+
+        static Explained of(Explanation why) {
+            return new Explained(
+                    Words.of(why.state()),
+                    why.text(),
+                    why.attempts(),
+                    why.consumerId().orElse(null),
+                    why.until().map(Instant::toString).orElse(null),
+                    why.since().map(Instant::toString).orElse(null),
+                    GroupJson.orNull(why.behindOffset()),
+                    why.cause().map(Words::of).orElse(null),
+                    why.reason().isEmpty() ? null : why.reason(),
+                    why.deadLetter()
+                            .map(place -> new Place(place.partition(), place.offset()))
+                            .orElse(null));
+        }
+    }
+
+    /** @param original of an edited message */
+    public record QueuedMessage(
+            int partition,
+            long offset,
+            String messageId,
+            String timestamp,
+            String key,
+            String payload,
+            Map<String, String> headers,
+            Explained explanation,
+            Content original) {
+
+        static QueuedMessage of(ListedMessage listed, Encoding encoding) {
+            QueuedRecord message = listed.message();
+            Content content = Content.of(message.record(), encoding);
+            return new QueuedMessage(
+                    message.partition(),
+                    message.offset(),
+                    message.messageId(),
+                    message.appendTime().toString(),
+                    content.key(),
+                    content.payload(),
+                    content.headers(),
+                    Explained.of(listed.explanation()),
+                    listed.original()
+                            .map(record -> Content.of(record, encoding))
+                            .orElse(null));
+        }
+    }
+
+    /** @param nextPageToken missing on the last page */
+    public record QueuedMessageList(List<QueuedMessage> messages, String nextPageToken) {
+
+        static QueuedMessageList of(Listing page, Encoding encoding) {
+            return new QueuedMessageList(
+                    page.messages().stream()
+                            .map(listed -> QueuedMessage.of(listed, encoding))
+                            .toList(),
+                    page.nextToken().isEmpty() ? null : page.nextToken());
+        }
+    }
+
+    public record EditMessage(String payload, Map<String, String> headers, Encoding encoding) {}
+
+    public record Selection(@Required List<Place> messages) {}
+
+    public record Changed(int changed) {}
+
+    /** @param messages all that are dead or parked where it is missing */
+    @MayBeEmpty
+    public record Redrive(
+            String action,
+            List<Place> messages,
+            @Within(min = 1, max = 100_000) Integer perSecond) {
+
+        RedriveRequest toRequest() {
+            // A search that has found nothing must not turn into a redrive of everything.
+            if (messages != null && messages.isEmpty()) {
+                throw Field.invalid("messages", "is empty; leave it out to redrive all that are dead or parked");
+            }
+            return new RedriveRequest(
+                    action == null
+                            ? RedriveRequest.Action.START
+                            : Words.read("action", action, RedriveRequest.Action.values()),
+                    messages == null ? List.of() : Place.read(messages),
+                    perSecond == null ? 0 : perSecond);
+        }
+    }
+
+    public record RedriveJob(String state, long redriven, long remaining) {
+
+        static RedriveJob of(RedriveProgress progress) {
+            return new RedriveJob(Words.of(progress.state()), progress.redriven(), progress.remaining());
+        }
+    }
+
+    /** A queue group's messages in one topic. */
+    public record QueueTopic(
+            String topic,
+            long ready,
+            long leased,
+            long delayed,
+            long blocked,
+            long parked,
+            long dead,
+            String oldestAge,
+            long acknowledged,
+            long filtered,
+            long expired,
+            long removed,
+            long stateBytes,
+            RedriveJob redrive) {
+
+        static QueueTopic of(QueueFigures figures) {
+            return new QueueTopic(
+                    figures.topic(),
+                    figures.count(DeliveryState.READY),
+                    figures.count(DeliveryState.LEASED),
+                    figures.count(DeliveryState.DELAYED),
+                    figures.count(DeliveryState.BLOCKED),
+                    figures.count(DeliveryState.PARKED),
+                    figures.count(DeliveryState.DEAD),
+                    DurationText.format(figures.oldestAge()),
+                    figures.count(DeliveryState.DONE),
+                    figures.count(DeliveryState.FILTERED),
+                    figures.count(DeliveryState.EXPIRED),
+                    figures.count(DeliveryState.REMOVED),
+                    figures.stateBytes(),
+                    RedriveJob.of(figures.redrive()));
+        }
+    }
+}

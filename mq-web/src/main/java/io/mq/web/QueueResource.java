@@ -1,0 +1,211 @@
+package io.mq.web;
+
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.session.QueueSession;
+import io.mq.core.session.Session;
+import io.mq.web.QueueJson.Changed;
+import io.mq.web.QueueJson.EditMessage;
+import io.mq.web.QueueJson.Explained;
+import io.mq.web.QueueJson.Place;
+import io.mq.web.QueueJson.QueuedMessage;
+import io.mq.web.QueueJson.QueuedMessageList;
+import io.mq.web.QueueJson.Redrive;
+import io.mq.web.QueueJson.RedriveJob;
+import io.mq.web.QueueJson.Selection;
+import io.mq.web.WorkJson.Receive;
+import io.mq.web.WorkJson.Received;
+import io.mq.web.WorkJson.Settle;
+import io.mq.web.WorkJson.Settled;
+import io.mq.web.request.Field;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The messages of one topic as one group has them. A request that waits for a message holds no thread. */
+@Path("topics/{topic}/groups/{group}")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class QueueResource {
+
+    static final String EXPLAIN = "explain";
+
+    /** So many results fit a socket's buffer. With more, a client that does not read would hold up the journal's thread. */
+    private static final int RESULTS_AT_ONCE_MAX = 32;
+
+    private static final DeliveryState[] LISTED = {
+        DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED, DeliveryState.DEAD
+    };
+
+    @Inject
+    private Session session;
+
+    @POST
+    @Path("receive")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Received> receive(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @Context HttpServletRequest http,
+            Receive asked) {
+        WorkRequest request = new WorkRequest(
+                topic,
+                group,
+                Objects.requireNonNullElse(asked.consumerId(), ""),
+                http.getRemoteAddr(),
+                Optional.ofNullable(asked.lease()));
+        Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
+        return session.queues()
+                .receive(
+                        request,
+                        Objects.requireNonNullElse(asked.max(), 1),
+                        Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO))
+                .thenCompose(
+                        parcel -> parcel.open().thenApply(messages -> Received.of(messages, parcel.lease(), encoding)));
+    }
+
+    @POST
+    @Path("settle")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Settled> settle(
+            @PathParam("topic") String topic, @PathParam("group") String group, Settle asked) {
+        List<Settlement> settlements = asked.toSettlements();
+        CompletionStage<Settled> settled = session.queues()
+                .settle(topic, group, settlements)
+                .thenApply(results -> Settled.of(settlements, results));
+        return settlements.size() <= RESULTS_AT_ONCE_MAX ? settled : settled.thenApplyAsync(Function.identity());
+    }
+
+    @GET
+    @Path(EXPLAIN)
+    public CompletionStage<Explained> explain(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("partition") @DefaultValue("0") Integer partition,
+            @QueryParam("offset") @Required Long offset) {
+        return session.queues()
+                .explain(topic, group, new MessagePlace(partition, offset))
+                .thenApply(Explained::of);
+    }
+
+    @GET
+    @Path("messages")
+    public CompletionStage<QueuedMessageList> list(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state,
+            @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
+            @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
+            @QueryParam("pageToken") @DefaultValue("") String pageToken) {
+        return session.queues()
+                .list(
+                        topic,
+                        group,
+                        new Listing.Request(Words.read("state", state, LISTED), search, pageSize, pageToken))
+                .thenApply(page -> QueuedMessageList.of(page, encoding));
+    }
+
+    @GET
+    @Path("export")
+    @Produces(Export.MEDIA_TYPE)
+    public Response export(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state,
+            @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
+        QueueSession queues = session.queues();
+        DeliveryState wanted = Words.read("state", state, LISTED);
+        return Response.ok(
+                        new Export(
+                                token -> queues.list(
+                                        topic, group, new Listing.Request(wanted, search, Export.PAGE_SIZE, token)),
+                                encoding),
+                        Export.MEDIA_TYPE)
+                .build();
+    }
+
+    @PATCH
+    @Path("messages/{partition}/{offset}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<QueuedMessage> edit(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @PathParam("partition") Integer partition,
+            @PathParam("offset") Long offset,
+            EditMessage edit) {
+        if (edit.payload() == null && edit.headers() == null) {
+            throw Field.invalid("payload", "or headers must be there");
+        }
+        Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
+        return session.queues()
+                .edit(
+                        topic,
+                        group,
+                        new MessagePlace(partition, offset),
+                        Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text)),
+                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()))
+                .thenApply(edited -> QueuedMessage.of(edited, encoding));
+    }
+
+    @POST
+    @Path("free")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> free(
+            @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
+        return session.queues()
+                .free(topic, group, Place.read(selection.messages()))
+                .thenApply(Changed::new);
+    }
+
+    @POST
+    @Path("skip")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> skip(
+            @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
+        return session.queues()
+                .skip(topic, group, Place.read(selection.messages()))
+                .thenApply(Changed::new);
+    }
+
+    @POST
+    @Path("redrive")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<RedriveJob> redrive(
+            @PathParam("topic") String topic, @PathParam("group") String group, Redrive asked) {
+        return session.queues().redrive(topic, group, asked.toRequest()).thenApply(RedriveJob::of);
+    }
+
+    @GET
+    @Path("redrive")
+    public CompletionStage<RedriveJob> showRedrive(@PathParam("topic") String topic, @PathParam("group") String group) {
+        return session.queues()
+                .redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW))
+                .thenApply(RedriveJob::of);
+    }
+}

@@ -1,0 +1,123 @@
+package io.mq.web;
+
+import io.mq.core.config.DurationText;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.Settlement;
+import io.mq.web.MessageJson.Content;
+import io.mq.web.request.Field;
+import io.mq.web.request.MayBeEmpty;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.json.bind.annotation.JsonbProperty;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** What workers of a queue group say and are told, in JSON. */
+final class WorkJson {
+
+    private static final int MESSAGES_MAX = 1000;
+
+    /** Longer than any token. Answers repeat it, and have to stay small. */
+    private static final int TOKEN_CHARS_MAX = 200;
+
+    private WorkJson() {}
+
+    /** @param waitTime no component of a record may be called {@code wait} */
+    @MayBeEmpty
+    public record Receive(
+            @Within(min = 1, max = MESSAGES_MAX) Integer max,
+            @JsonbProperty("wait") Duration waitTime,
+            Duration lease,
+            Encoding encoding,
+            String consumerId) {}
+
+    public record Received(List<ReceivedMessage> messages, String lease) {
+
+        static Received of(List<LeasedMessage> messages, Duration lease, Encoding encoding) {
+            return new Received(
+                    messages.stream()
+                            .map(leased -> ReceivedMessage.of(leased, encoding))
+                            .toList(),
+                    DurationText.format(lease));
+        }
+    }
+
+    public record ReceivedMessage(
+            String token,
+            int attempt,
+            int partition,
+            long offset,
+            String messageId,
+            String timestamp,
+            String key,
+            String payload,
+            Map<String, String> headers) {
+
+        static ReceivedMessage of(LeasedMessage leased, Encoding encoding) {
+            QueuedRecord message = leased.message();
+            Content content = Content.of(message.record(), encoding);
+            return new ReceivedMessage(
+                    leased.token(),
+                    leased.attempt(),
+                    message.partition(),
+                    message.offset(),
+                    message.messageId(),
+                    message.appendTime().toString(),
+                    content.key(),
+                    content.payload(),
+                    content.headers());
+        }
+    }
+
+    public record Settle(@Required List<WorkResult> results) {
+
+        List<Settlement> toSettlements() {
+            if (results.size() > MESSAGES_MAX) {
+                throw Field.invalid("results", "must be at most %d, found %d".formatted(MESSAGES_MAX, results.size()));
+            }
+            return IntStream.range(0, results.size())
+                    .mapToObj(i -> results.get(i).toSettlement("results[" + i + "]."))
+                    .toList();
+        }
+    }
+
+    public record WorkResult(
+            @Required String token, @Required String action, Duration delay, String reason) {
+
+        Settlement toSettlement(String path) {
+            if (token.length() > TOKEN_CHARS_MAX) {
+                throw Field.invalid(path + "token", "must be as receive has given it, found " + Field.shown(token));
+            }
+            return new Settlement(
+                    token,
+                    Words.read(path + "action", action, Settlement.Action.values()),
+                    Optional.ofNullable(delay),
+                    reason == null ? "" : reason);
+        }
+    }
+
+    public record Settled(List<SettleResult> results) {
+
+        static Settled of(List<Settlement> asked, List<Settlement.Result> results) {
+            return new Settled(IntStream.range(0, asked.size())
+                    .mapToObj(i -> SettleResult.of(asked.get(i), results.get(i)))
+                    .toList());
+        }
+    }
+
+    /** Has {@code state} where it is {@code ok}, and else {@code error}. */
+    public record SettleResult(String token, boolean ok, String state, Problem error) {
+
+        static SettleResult of(Settlement asked, Settlement.Result result) {
+            return new SettleResult(
+                    asked.token(),
+                    result.failure().isEmpty(),
+                    result.state().map(Words::of).orElse(null),
+                    result.failure().map(Problem::of).orElse(null));
+        }
+    }
+}
