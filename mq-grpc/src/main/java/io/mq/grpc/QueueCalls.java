@@ -17,6 +17,7 @@ import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** The single calls about queue groups and scheduled messages. */
 final class QueueCalls {

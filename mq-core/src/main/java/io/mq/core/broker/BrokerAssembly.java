@@ -194,7 +194,14 @@ final class BrokerAssembly {
                 keyring,
                 sealer,
                 masterKeyId -> seat.isEmpty() || seat.get().isMasterKeyKnownToAll(masterKeyId));
-        Topics topics = new Topics(shards, spread, seals, config.limits(), config.segmentBytes(), platform.clock());
+        LevelKeeper levels = new LevelKeeper(
+                shards,
+                level -> seat.isEmpty() || seat.get().isKnownToAll(level),
+                // Whoever wants encryption does not want to wait for it with messages in plain text.
+                keyring.masterKeyId().isPresent() ? Duration.ZERO : config.upgradeDelay(),
+                platform.nanoClock());
+        Topics topics =
+                new Topics(shards, spread, seals, levels, config.limits(), config.segmentBytes(), platform.clock());
         Appender appender = new Appender(
                 shards,
                 sealer,
@@ -230,12 +237,7 @@ final class BrokerAssembly {
         }
         homes.follow(subscriptions);
         Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), damage::found);
-        LevelKeeper levels = new LevelKeeper(
-                shards,
-                level -> seat.isEmpty() || seat.get().isKnownToAll(level),
-                // Whoever wants encryption does not want to wait for it with messages in plain text.
-                keyring.masterKeyId().isPresent() ? Duration.ZERO : config.upgradeDelay(),
-                platform.nanoClock());
+
         if (seat.isEmpty()) {
             seals.begin(levels);
         }

@@ -36,16 +36,25 @@ public final class Topics {
     private final Journal journal;
     private final TopicSpread spread;
     private final SealKeeper seals;
+    private final LevelKeeper levels;
     private final Limits limits;
     private final int segmentBytes;
     private final InstantSource clock;
 
-    Topics(Shards shards, TopicSpread spread, SealKeeper seals, Limits limits, int segmentBytes, InstantSource clock) {
+    Topics(
+            Shards shards,
+            TopicSpread spread,
+            SealKeeper seals,
+            LevelKeeper levels,
+            Limits limits,
+            int segmentBytes,
+            InstantSource clock) {
         this.shards = shards;
         this.state = shards.state();
         this.journal = shards.catalog().journal();
         this.spread = spread;
         this.seals = seals;
+        this.levels = levels;
         this.limits = limits;
         this.segmentBytes = segmentBytes;
         this.clock = clock;
@@ -66,7 +75,9 @@ public final class Topics {
         if (state.topic(name).isEmpty()) {
             requireRoomFor(1, wanted, wanted);
         }
-        return journal.submit(new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count()))
+        return levels.raiseIfNew()
+                .thenCompose(raised -> journal.submit(
+                        new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count())))
                 .thenCompose(created -> spread.put(created.topic()).thenApply(told -> created));
     }
 
