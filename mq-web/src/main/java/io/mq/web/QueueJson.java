@@ -9,10 +9,9 @@ import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.QueueFigures;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.RedriveRequest;
-import io.mq.web.AccessJson.Explanation;
+import io.mq.core.queue.Explanation;
 import io.mq.web.MessageJson.Content;
 import io.mq.web.request.Field;
-import io.mq.web.request.MayBeEmpty;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import java.time.Instant;
@@ -112,7 +111,6 @@ final class QueueJson {
     public record Changed(int changed) {}
 
     /** @param messages all that are dead or parked where it is missing */
-    @MayBeEmpty
     public record Redrive(
             String action,
             List<Place> messages,

@@ -6,7 +6,6 @@ import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.Settlement;
 import io.mq.web.MessageJson.Content;
 import io.mq.web.request.Field;
-import io.mq.web.request.MayBeEmpty;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.json.bind.annotation.JsonbProperty;
@@ -27,7 +26,6 @@ final class WorkJson {
     private WorkJson() {}
 
     /** @param waitTime no component of a record may be called {@code wait} */
-    @MayBeEmpty
     public record Receive(
             @Within(min = 1, max = MESSAGES_MAX) Integer max,
             @JsonbProperty("wait") Duration waitTime,

@@ -299,7 +299,7 @@ paths:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
       requestBody:
-        required: false
+        required: true
         content:
           application/json:
             schema: { $ref: '#/components/schemas/Receive' }
@@ -530,7 +530,7 @@ paths:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
       requestBody:
-        required: false
+        required: true
         content:
           application/json:
             schema: { $ref: '#/components/schemas/Redrive' }

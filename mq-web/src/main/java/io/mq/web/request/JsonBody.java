@@ -52,9 +52,6 @@ public class JsonBody implements MessageBodyReader<Record> {
     }
 
     static <T extends Record> T read(Class<T> type, String text) {
-        if (text.isBlank() && type.isAnnotationPresent(MayBeEmpty.class)) {
-            return read(type, "{}");
-        }
         if (text.isBlank()) {
             throw Field.invalid("body", "is empty, a JSON object is expected");
         }
