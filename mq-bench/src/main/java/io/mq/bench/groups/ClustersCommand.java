@@ -140,6 +140,8 @@ public final class ClustersCommand implements Callable<Integer> {
             flow.run(FLOW);
             killed = cluster.killLeader();
             gaps = flow.run(FLOW).stream().map(Collections::max).toList();
+        } catch (IOException e) {
+            throw cluster.stuck(e.getMessage());
         }
         output.progress(System.out)
                 .accept("gap of each partition, ms: "

@@ -151,6 +151,11 @@ final class DeliveringCluster implements Closeable {
         cluster.awaitReady(READY_LIMIT);
     }
 
+    /** With what the nodes say of themselves. */
+    StuckException stuck(String what) throws InterruptedException {
+        return cluster.stuck(what);
+    }
+
     long residentMegabytesMax() {
         return cluster.residentMegabytesMax();
     }

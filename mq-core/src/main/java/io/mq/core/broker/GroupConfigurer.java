@@ -6,6 +6,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Packer;
 import io.mq.core.queue.Queues;
 import java.time.InstantSource;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class GroupConfigurer {
 
     /** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
-        change.filter().ifPresent(Filter::parse);
+        change.filter().map(Packer::asStored).ifPresent(Filter::parse);
         return configure(group, (before, hasBegun) -> {
             GroupSettings after = (change.isForQueues() && !hasBegun ? before.asQueue() : before).with(change);
             if (before.isQueue() && !after.isQueue()) {

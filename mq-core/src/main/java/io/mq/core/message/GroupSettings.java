@@ -36,6 +36,7 @@ public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease
     }
 
     public GroupSettings {
+        filter = Packer.asStored(filter);
         lease = requireLease("lease", lease);
         Bounds.require("prefetch", prefetch, 1, PREFETCH_MAX);
     }

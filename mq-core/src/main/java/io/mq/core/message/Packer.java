@@ -33,6 +33,16 @@ public final class Packer {
         return bytes.flip();
     }
 
+    /** A text as it is unpacked, which has no half of a surrogate pair. Who proposes a command has to apply what the others do. */
+    public static String asStored(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
+
+    /** The same, cut to so many characters. */
+    public static String asStored(String text, int charsMax) {
+        return asStored(text.substring(0, Math.min(text.length(), charsMax)));
+    }
+
     public Packer add(long number) {
         long rest = number << 1 ^ number >> 63;
         for (; (rest & ~0x7FL) != 0; rest >>>= 7) {

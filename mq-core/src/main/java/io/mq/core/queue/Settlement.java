@@ -8,7 +8,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.GroupSettings;
-import java.nio.charset.StandardCharsets;
+import io.mq.core.message.Packer;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -50,13 +50,11 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
                     case ACK, RELEASE, REJECT, PARK ->
                         throw Bounds.invalid("delay", "belongs to nack and renew; leave it out");
                 });
-        return new Verdict(parsed.offset(), parsed.leaseId(), Verb.valueOf(action.name()), checked, keptReason());
-    }
-
-    /** As the journal gives it back, which has no half of a surrogate pair. */
-    private String keptReason() {
-        return new String(
-                reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)).getBytes(StandardCharsets.UTF_8),
-                StandardCharsets.UTF_8);
+        return new Verdict(
+                parsed.offset(),
+                parsed.leaseId(),
+                Verb.valueOf(action.name()),
+                checked,
+                Packer.asStored(reason, REASON_CHARS_MAX));
     }
 }

@@ -3,6 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
+import io.mq.core.message.Packer;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -28,6 +29,7 @@ public record WorkRequest(
         if (!consumerId.isEmpty()) {
             Names.requireValid("consumer_id", consumerId, Names.CHARS_MAX);
         }
+        client = Packer.asStored(client, Names.CHARS_MAX);
         lease = lease.map(asked -> GroupSettings.requireLease("lease", asked));
     }
 
