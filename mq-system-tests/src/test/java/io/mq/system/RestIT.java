@@ -1,20 +1,16 @@
 package io.mq.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.client.ConsumedMessage;
+import io.mq.client.Consumer;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.Message;
+import io.mq.client.MqClient;
+import io.mq.client.Producer;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
-import io.mq.client.Message;
-import io.mq.client.ConsumerConfig;
-import io.mq.client.Consumer;
-import io.mq.client.Producer;
-import io.mq.client.MqClient;
-import java.util.stream.LongStream;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import jakarta.json.Json;
@@ -25,8 +21,12 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,39 +97,46 @@ class RestIT {
         assertProblem(rest.delete("/api/v1/topics/altered"), 404, "TOPIC_NOT_FOUND", "does not exist");
     }
 
-@Test
-void theJavaClientReadsCommitsAndSeeksAcrossWhatAFilterLeavesOut() throws Exception {
-create("sifted", 1);
-rest.json("PUT", "/api/v1/groups/sifted", "{\"filter\": \"n >= 5000 AND n / 3 * 3 <> n\"}");
-List<Long> wanted = LongStream.range(5000, 6000).filter(n -> n % 3 != 0).boxed().toList();
-try (MqClient client = MqClient.forAddresses(List.of(server.grpcAddress())).build();
-Producer producer = client.producer("sifted");
-Consumer consumer = client.consumer(ConsumerConfig.group("sifted", "sifted").manualCommit().credit(10_000, 20).build())) {
-for (int n = 0; n < 6000; n++) { var unused = producer.send(Message.of("m").withHeader("n", Integer.toString(n))); }
-producer.flush();
+    @Test
+    void theJavaClientReadsCommitsAndSeeksAcrossWhatAFilterLeavesOut() throws Exception {
+        create("sifted", 1);
+        rest.json("PUT", "/api/v1/groups/sifted", "{\"filter\": \"n >= 5000 AND n / 3 * 3 <> n\"}");
+        List<Long> wanted =
+                LongStream.range(5000, 6000).filter(n -> n % 3 != 0).boxed().toList();
+        try (MqClient client =
+                        MqClient.forAddresses(List.of(server.grpcAddress())).build();
+                Producer producer = client.producer("sifted");
+                Consumer consumer = client.consumer(ConsumerConfig.group("sifted", "sifted")
+                        .manualCommit()
+                        .credit(10_000, 20)
+                        .build())) {
+            for (int n = 0; n < 6000; n++) {
+                var unused = producer.send(Message.of("m").withHeader("n", Integer.toString(n)));
+            }
+            producer.flush();
 
-assertThat(offsets(consumer, wanted.size())).isEqualTo(wanted);
-consumer.commitSync();
-assertThat(json(rest.get("/api/v1/groups/sifted")).getInt("lag")).isZero();
-consumer.seek(new TopicPartition("sifted", 0), StartFrom.offset(7)).join();
-assertThat(offsets(consumer, wanted.size())).isEqualTo(wanted);
-}
-rest.delete("/api/v1/topics/sifted");
-await().until(() -> rest.delete("/api/v1/groups/sifted").statusCode() != 409);
-}
+            assertThat(offsets(consumer, wanted.size())).isEqualTo(wanted);
+            consumer.commitSync();
+            assertThat(json(rest.get("/api/v1/groups/sifted")).getInt("lag")).isZero();
+            consumer.seek(new TopicPartition("sifted", 0), StartFrom.offset(7)).join();
+            assertThat(offsets(consumer, wanted.size())).isEqualTo(wanted);
+        }
+        rest.delete("/api/v1/topics/sifted");
+        await().until(() -> rest.delete("/api/v1/groups/sifted").statusCode() != 409);
+    }
 
-private static List<Long> offsets(Consumer consumer, int count) {
-List<Long> offsets = new ArrayList<>();
-while (offsets.size() < count) {
-List<ConsumedMessage> some = consumer.poll(Duration.ofSeconds(30));
-assertThat(some).isNotEmpty();
-some.forEach(message -> offsets.add(message.offset()));
-}
-return offsets;
-}
+    private static List<Long> offsets(Consumer consumer, int count) {
+        List<Long> offsets = new ArrayList<>();
+        while (offsets.size() < count) {
+            List<ConsumedMessage> some = consumer.poll(Duration.ofSeconds(30));
+            assertThat(some).isNotEmpty();
+            some.forEach(message -> offsets.add(message.offset()));
+        }
+        return offsets;
+    }
 
-@Test
-void topicsAreListedInPages() throws Exception {
+    @Test
+    void topicsAreListedInPages() throws Exception {
         for (String name : new String[] {"page-a", "page-b", "page-c"}) {
             create(name, 1);
         }

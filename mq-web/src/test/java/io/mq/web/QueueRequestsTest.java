@@ -214,7 +214,7 @@ class QueueRequestsTest {
         List<CompletableFuture<HttpResponse<String>>> polls = IntStream.range(0, 60)
                 .mapToObj(i -> send("POST " + queue + "/receive", "{'wait': '30s'}"))
                 .toList();
-await().until(() -> leader.broker().queues().dispatchers().count() == polls.size());
+        await().until(() -> leader.broker().queues().dispatchers().count() == polls.size());
         polls.forEach(poll -> call(201, "POST " + topic + "/messages", "{'payload': ''}"));
         assertThat(polls.stream()
                         .flatMap(poll -> all("offset", poll.join().body().replace('"', '\'')).stream()))
