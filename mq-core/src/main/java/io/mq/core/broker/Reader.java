@@ -159,7 +159,7 @@ public final class Reader {
                 ? after
                 : after.thenCompose(done -> awaitGrowth(
                         call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
-        var whenRead = ready.thenRunAsync(() -> answerOrGoOn(call, read(call, resumed)), context::execute)
+        var unused = ready.thenRunAsync(() -> answerOrGoOn(call, read(call, resumed)), context::execute)
                 .exceptionally(failure -> {
                     call.answer().completeExceptionally(failure);
                     return null;
