@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * A consumer's side of the conversation with the server, over one stream after the other. Where a cluster has several
  * leaders, that stream only says which partitions the consumer has, and {@link ConsumeLanes} bring their messages.
  *
- * <p>Confined to the loop, but for {@link #start} and {@link #renewCredit}.
+ * <p>Confined to the loop, but for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
 final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
 
@@ -155,7 +155,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             case COMMITTED -> committer.answered(response.getCommitted());
             case HEARTBEAT -> heartbeat();
             // BATCHES never get here, since they are read as bytes; unknown responses are ignored.
-            case BATCHES, RESPONSE_NOT_SET -> {}
+            case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
 
@@ -172,9 +172,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (from != stream.present()) {
             return;
         }
-        if (Errors.isRetryable(why.code())
-                || why.reason().equals(Reasons.SUBSCRIBER_STALLED)
-                || stream.isSignInOver(why)) {
+        if (stream.isWorthAnotherCall(why)) {
             stream.lost(why);
         } else {
             shutDown(why);
@@ -317,6 +315,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (credit.isDue() || lanes.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
         }
+    }
+
+    /** Keeps paused partitions from holding the credit of this one's stream. Safe for use by any thread. */
+    void makeRoomBeside(TopicPartition partition) {
+        buffer.makeRoomBeside(partition);
+        renewCredit();
     }
 
     private void giveCredit() {

@@ -68,9 +68,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     static Consumer open(ConsumerConfig config, Connection client, Runnable onClose) {
-        CompletableFuture<Connection> home = new CompletableFuture<>();
-        client.loop().execute(() -> home.complete(client.forConsumers(home(config))));
-        Connection connection = Waiting.on(home, client.deadline(), "find out who serves the consumer");
+        Connection connection = client.forConsumers(home(config));
         Consumer consumer = new Consumer(config, connection, onClose);
         try {
             Waiting.on(consumer.session.start(), consumer.waitMax(), "open the first stream");
@@ -276,6 +274,7 @@ public final class Consumer implements AutoCloseable {
     /** Hands out no more of this partition until it is resumed. Does nothing where it is not assigned. */
     public void pause(TopicPartition partition) {
         assignments.setPaused(partition, true);
+        session.makeRoomBeside(partition);
     }
 
     /** Goes on where it was paused. */
@@ -283,6 +282,7 @@ public final class Consumer implements AutoCloseable {
         if (assignments.setPaused(partition, false)) {
             connection.loop().execute(() -> session.fillHoles("what was dropped while paused is to come again"));
         }
+        session.makeRoomBeside(partition);
     }
 
     /**
