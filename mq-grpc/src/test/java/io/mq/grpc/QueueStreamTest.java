@@ -247,6 +247,17 @@ class QueueStreamTest {
     }
 
     @Test
+    void groupThatWasMadeALogGroupStaysOne() {
+        server.queue()
+                .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup("g")
+                        .setSettings(GroupSettings.newBuilder().setAckMode(AckMode.LOG))
+                        .build());
+
+        assertThatCall(() -> server.queue().receive(receive().build())).hasReason(Reason.WRONG_ACK_MODE);
+    }
+
+    @Test
     void queueGroupRefusesALogsConsumerAndEndsWithItsTopic() throws Exception {
         Work work = ready(init(1));
 

@@ -36,8 +36,8 @@ public final class GroupConfigurer {
     /** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
-        return configure(group, (before, hasBegun) -> {
-            GroupSettings after = (change.isForQueues() && !hasBegun ? before.asQueue() : before).with(change);
+        return configure(group, (before, exists) -> {
+            GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
             }
@@ -51,10 +51,10 @@ public final class GroupConfigurer {
         });
     }
 
-    /** Makes a group that has read nothing yet a queue group, and refuses a log group. */
+    /** Makes a group that is not there a queue group, and refuses a log group. */
     CompletableFuture<GroupSettings> requireQueue(String group) {
-        return configure(group, (before, hasBegun) -> {
-            if (!before.isQueue() && hasBegun) {
+        return configure(group, (before, exists) -> {
+            if (!before.isQueue() && exists) {
                 throw Queues.logGroup(group);
             }
             return before.asQueue();
@@ -76,7 +76,8 @@ public final class GroupConfigurer {
                 .thenCompose(hasBegun -> {
                     groups.requireRoomFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
-                    GroupSettings after = change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun);
+                    GroupSettings after =
+                            change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun || before.isPresent());
                     return before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()

@@ -44,7 +44,7 @@ record QueueContext(
 
     /** The same for what ends with a command. */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
-        return read(work).thenCompose(submitted -> submitted);
+        return CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, delivery::execute);
     }
 
     CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<Verdict> verdicts) {

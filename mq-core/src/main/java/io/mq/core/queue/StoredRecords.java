@@ -112,7 +112,9 @@ final class StoredRecords {
                     remember(topic, place.log(), context.opener().open(place.log(), log, slice, ByteBuffer::allocate)));
         } catch (OffsetOutOfRangeException e) {
             // A log that makes way for another node's looks as if retention had emptied it.
-            state.log(place.log()).filter(present -> present == log).orElseThrow(StoredRecords::notHere);
+            if (!state.log(place.log()).equals(Optional.of(log))) {
+                throw notHere();
+            }
             return Optional.empty();
         } catch (IOException e) {
             throw context.unreadable(e);
