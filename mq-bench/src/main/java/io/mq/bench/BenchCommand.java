@@ -1,9 +1,9 @@
 package io.mq.bench;
 
+import io.mq.bench.delivery.DeliveryCommand;
 import io.mq.bench.echo.StreamCommand;
 import io.mq.bench.echo.UnaryCommand;
 import io.mq.bench.groups.ClustersCommand;
-import io.mq.bench.delivery.DeliveryCommand;
 import io.mq.bench.groups.GroupsCommand;
 import io.mq.bench.groups.MembersCommand;
 import io.mq.bench.latency.LatencyCommand;

@@ -114,9 +114,8 @@ final class AssignedPartition {
     void dropReceived() {
         received.clear();
         receivedBytes = 0;
-receivedMessages = 0;
+        receivedMessages = 0;
     }
-
 
     /** How far the partition was received. */
     Position toPosition() {

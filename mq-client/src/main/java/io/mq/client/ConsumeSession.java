@@ -7,6 +7,8 @@ import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Revoked;
 import io.mq.proto.StartPosition;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Confined to the loop, but for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
 final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
+
+    private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
     /** The home is told so long after lanes have brought messages, for all that they bring meanwhile. */
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
@@ -172,11 +176,17 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (from != stream.present()) {
             return;
         }
-        if (stream.isWorthAnotherCall(why)) {
+        if (stream.isWorthAnotherCall(why) || mayHaveFencedItself(why)) {
             stream.lost(why);
         } else {
             shutDown(why);
         }
+    }
+
+    /** Nobody else has a name that the server gave. */
+    private boolean mayHaveFencedItself(MqException why) {
+        return why.reason().equals(Reasons.MEMBER_FENCED)
+                && (config.consumerId().isEmpty() || stream.tryBlameStray());
     }
 
     /** Opens another stream, which begins at the committed offsets. */
@@ -346,6 +356,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
         silence.stop();
         lanes.closeAll();
+        if (ending == null
+                && stream.firstOutcome().isDone()
+                && !stream.firstOutcome().isCompletedExceptionally()) {
+            // A consumer with a listener has no poll that would throw this.
+            LOG.log(Level.WARNING, "A consumer of {0} has ended: {1}", config.topics(), why.getMessage());
+        }
         committer.close(why);
         if (ending != null) {
             ending.complete(null);

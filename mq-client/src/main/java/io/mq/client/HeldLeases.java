@@ -85,7 +85,8 @@ final class HeldLeases implements Settler.Owner {
 
     /** Renews what earlier streams have brought, and returns whether there is any. */
     boolean renewInherited() {
-        List<Lease> inherited = renewable().filter(lease -> lease.number < firstOfStream).toList();
+        List<Lease> inherited =
+                renewable().filter(lease -> lease.number < firstOfStream).toList();
         inherited.forEach(settler::add);
         return !inherited.isEmpty();
     }

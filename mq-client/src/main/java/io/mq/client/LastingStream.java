@@ -3,6 +3,8 @@ package io.mq.client;
 import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * @param <C> the call
  */
 final class LastingStream<C extends LastingStream.Call> {
+
+    /** Longer than an election, for which a node holds a call back. */
+    private static final Duration STRAY_LIFE = Duration.ofSeconds(15);
 
     /** A call as this class needs it. */
     interface Call {
@@ -56,6 +61,9 @@ final class LastingStream<C extends LastingStream.Call> {
     private boolean open;
     private boolean closed;
 
+    /** When calls were given up before they opened. A node that passes such a call on may deliver it after its successor. */
+    private final Queue<Long> strayNanos = new ArrayDeque<>();
+
     /** Cancels a call that does not open in time, or starts the next one. */
     private ClientLoop.Timer timer = () -> {};
 
@@ -85,7 +93,10 @@ final class LastingStream<C extends LastingStream.Call> {
         channel = connection.channel();
         C attempt = owner.create();
         call = attempt;
-        timer = connection.loop().after(connection.deadline(), () -> attempt.cancel("the server does not answer"));
+        timer = connection.loop().after(connection.deadline(), () -> {
+            noteGivenUp();
+            attempt.cancel("the server does not answer");
+        });
         owner.start(attempt);
     }
 
@@ -139,9 +150,27 @@ final class LastingStream<C extends LastingStream.Call> {
             return;
         }
         C old = call;
+        noteGivenUp();
         forget();
         old.cancel(why);
         callAfter(reconnect.next());
+    }
+
+    private void noteGivenUp() {
+        forgetOldStrays();
+        if (!open) {
+            strayNanos.add(System.nanoTime());
+        }
+    }
+
+    /** Whether a call that was given up may just have reached the server; true once for each. */
+    boolean tryBlameStray() {
+        forgetOldStrays();
+        return strayNanos.poll() != null;
+    }
+
+    private void forgetOldStrays() {
+        strayNanos.removeIf(nanos -> System.nanoTime() - nanos > STRAY_LIFE.toNanos());
     }
 
     private void reroute(ManagedChannel silent) {

@@ -9,6 +9,9 @@ final class Reasons {
     /** Another stream of the same producer was opened. */
     static final String PRODUCER_FENCED = "PRODUCER_FENCED";
 
+    /** Another stream of a consumer of the same name was opened. */
+    static final String MEMBER_FENCED = "MEMBER_FENCED";
+
     /** The batch before is not stored. */
     static final String SEQUENCE_GAP = "SEQUENCE_GAP";
 

@@ -1,11 +1,11 @@
 package io.mq.client;
 
-import java.util.List;
-import java.util.stream.Stream;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Messages from their arrival until the application takes them: the loop puts in, the application's threads take out,
@@ -45,7 +45,7 @@ final class ReceiveBuffer {
             }
             partition.received.addAll(batches.batches());
             partition.receivedBytes += batches.bytes();
-partition.receivedMessages += batches.messages();
+            partition.receivedMessages += batches.messages();
             line.enter(partition);
         });
     }
@@ -69,10 +69,17 @@ partition.receivedMessages += batches.messages();
 
     /** Whether the paused partitions of a stream may keep what they have, and so much more. */
     private boolean mayPausedKeep(TakenCredit credit, long moreMessages, long moreBytes) {
-        List<AssignedPartition> paused = sharing(credit).filter(partition -> partition.paused).toList();
+        List<AssignedPartition> paused =
+                sharing(credit).filter(partition -> partition.paused).toList();
         return credit.canSpare(
-                moreMessages + paused.stream().mapToLong(partition -> partition.receivedMessages).sum(),
-                moreBytes + paused.stream().mapToLong(partition -> partition.receivedBytes).sum());
+                moreMessages
+                        + paused.stream()
+                                .mapToLong(partition -> partition.receivedMessages)
+                                .sum(),
+                moreBytes
+                        + paused.stream()
+                                .mapToLong(partition -> partition.receivedBytes)
+                                .sum());
     }
 
     private Stream<AssignedPartition> sharing(TakenCredit credit) {
@@ -88,10 +95,12 @@ partition.receivedMessages += batches.messages();
         if (mayPausedKeep(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
             return;
         }
-        sharing(credit).filter(partition -> partition.paused && !partition.received.isEmpty()).forEach(partition -> {
-            credit.takeInVain(partition);
-            partition.hasHole = true;
-        });
+        sharing(credit)
+                .filter(partition -> partition.paused && !partition.received.isEmpty())
+                .forEach(partition -> {
+                    credit.takeInVain(partition);
+                    partition.hasHole = true;
+                });
     }
 
     // ---- out
@@ -146,7 +155,7 @@ partition.receivedMessages += batches.messages();
             }
             RecordBatch received = partition.received.remove();
             partition.receivedBytes -= received.sizeInBytes();
-partition.receivedMessages -= received.count();
+            partition.receivedMessages -= received.count();
             partition.credit.take(received);
             // Batches that end below the position were handed out before the stream broke.
             if (received.nextOffset() > partition.position) {

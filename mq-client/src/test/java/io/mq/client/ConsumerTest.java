@@ -447,6 +447,36 @@ class ConsumerTest {
     }
 
     @Test
+    void consumerWhoseNameTheServerGaveGoesOnWhenItIsFenced() {
+        Consumer consumer = client.consumer(config().build());
+        groups.fence();
+        store(0, 0, 2);
+        assertThat(poll(consumer, 2)).isEqualTo(numbered(0, 2));
+    }
+
+    @Test
+    void callThatWasGivenUpAndComesLateDoesNotEndItsConsumer() {
+        try (MqClient impatient = MqClient.forTarget(broker.address())
+                .deadline(Duration.ofSeconds(2))
+                .build()) {
+            Consumer consumer =
+                    impatient.consumer(config().consumerId("a").manualCommit().build());
+            groups.silent = true;
+            int before = groups.joins();
+            groups.breakStreams();
+            await().until(() -> groups.joins() > before);
+            groups.silent = false;
+            store(0, 0, 2);
+            await().until(() -> groups.joins() > before + 1);
+
+            groups.fence();
+
+            await().until(() -> groups.joins() > before + 2);
+            assertThat(poll(consumer, 2)).isEqualTo(numbered(0, 2));
+        }
+    }
+
+    @Test
     void groupThatStartsAtTheEndMissesNothingAfterAnInterruption() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().start(StartFrom.latest()).build());

@@ -56,7 +56,8 @@ class FilteredConsumerTest extends WithRealBroker {
     }
 
     private void awaitLastCommitted() {
-        soon(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed()).hasValue(read.get(read.size() - 1) + 1));
+        soon(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed())
+                .hasValue(read.get(read.size() - 1) + 1));
     }
 
     @Test

@@ -34,14 +34,11 @@ final class Backlog {
         this.clients = clients;
     }
 
-
     /** Answers how many messages were stored a second. */
     double publish(int messages, int bytes) {
         stored += messages;
         try (MqClient client = clients.apply(0)) {
-            client.admin()
-                    .createTopic(config.topic(), PARTITIONS)
-                    .join();
+            client.admin().createTopic(config.topic(), PARTITIONS).join();
             try (Producer producer = client.producer(config)) {
                 long start = System.nanoTime();
                 for (int i = 0; i < messages; i++) {

@@ -1,6 +1,5 @@
 package io.mq.bench.delivery;
 
-import java.util.TreeMap;
 import io.mq.bench.compare.Comparison;
 import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,7 +90,8 @@ public final class DeliveryCommand implements Callable<Integer> {
             new Comparison(ours, theirs, line -> {}).run(WARM_UP_ROUNDS);
         }
         Medians medians = new Comparison(ours, theirs, output.progress(System.out)).run(isQuick ? 2 : rounds);
-        return new TreeMap<>(Map.of("measured", medians.measured(), "reference", medians.reference(), "ratio", medians.ratio()));
+        return new TreeMap<>(
+                Map.of("measured", medians.measured(), "reference", medians.reference(), "ratio", medians.ratio()));
     }
 
     private Side side(String name, OwnServer server, int batchBytes) {
