@@ -20,6 +20,9 @@ final class Errors {
     /** What gRPC says where a server closes a connection without a word. */
     private static final String CLOSED = "Network closed for unknown reason";
 
+    /** The same where the server had not read all that was sent. */
+    private static final String RESET = "Connection reset";
+
     private Errors() {}
 
     /** How a call ended; the details are in its trailers. */
@@ -56,12 +59,12 @@ final class Errors {
     /** Why there is no connection, gRPC says only in the cause. */
     private static String text(Status status) {
         String description = status.getDescription() == null ? "no more is known" : status.getDescription();
-        if (description.contains(CLOSED)) {
-            return description + " (a server with TLS does so to a client without)";
-        }
-        return status.getCode() == Code.UNAVAILABLE && status.getCause() != null
+        String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
+        boolean isClosed =
+                description.contains(CLOSED) || (status.getCode() == Code.UNAVAILABLE && text.contains(RESET));
+        return isClosed ? text + " (a server with TLS does so to a client without)" : text;
     }
 
     static MqException of(Throwable failure) {
