@@ -47,6 +47,9 @@ final class AssignedPartition {
     /** Bytes of what was received and not handed out. */
     long receivedBytes;
 
+    /** The messages in those bytes. */
+    long receivedMessages;
+
     /** Whether the application was told of the assignment, so that messages may follow. */
     boolean announced;
 
@@ -111,10 +114,7 @@ final class AssignedPartition {
     void dropReceived() {
         received.clear();
         receivedBytes = 0;
-    }
-
-    long receivedMessages() {
-        return received.stream().mapToLong(RecordBatch::count).sum();
+        receivedMessages = 0;
     }
 
     /** How far the partition was received. */

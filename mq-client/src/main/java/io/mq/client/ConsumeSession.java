@@ -7,6 +7,8 @@ import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Revoked;
 import io.mq.proto.StartPosition;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
  * A consumer's side of the conversation with the server, over one stream after the other. Where a cluster has several
  * leaders, that stream only says which partitions the consumer has, and {@link ConsumeLanes} bring their messages.
  *
- * <p>Confined to the loop, but for {@link #start} and {@link #renewCredit}.
+ * <p>Confined to the loop, but for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
 final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
+
+    private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
     /** The home is told so long after lanes have brought messages, for all that they bring meanwhile. */
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
@@ -155,7 +159,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             case COMMITTED -> committer.answered(response.getCommitted());
             case HEARTBEAT -> heartbeat();
             // BATCHES never get here, since they are read as bytes; unknown responses are ignored.
-            case BATCHES, RESPONSE_NOT_SET -> {}
+            case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
 
@@ -172,13 +176,17 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (from != stream.present()) {
             return;
         }
-        if (Errors.isRetryable(why.code())
-                || why.reason().equals(Reasons.SUBSCRIBER_STALLED)
-                || stream.isSignInOver(why)) {
+        if (stream.isWorthAnotherCall(why) || mayHaveFencedItself(why)) {
             stream.lost(why);
         } else {
             shutDown(why);
         }
+    }
+
+    /** Nobody else has a name that the server gave. */
+    private boolean mayHaveFencedItself(MqException why) {
+        return why.reason().equals(Reasons.MEMBER_FENCED)
+                && (config.consumerId().isEmpty() || stream.tryBlameStray());
     }
 
     /** Opens another stream, which begins at the committed offsets. */
@@ -319,6 +327,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
+    /** Keeps paused partitions from holding the credit of this one's stream. Safe for use by any thread. */
+    void makeRoomBeside(TopicPartition partition) {
+        buffer.makeRoomBeside(partition);
+        renewCredit();
+    }
+
     private void giveCredit() {
         if (hasLanes) {
             lanes.giveCredit();
@@ -342,6 +356,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
         silence.stop();
         lanes.closeAll();
+        if (ending == null
+                && stream.firstOutcome().isDone()
+                && !stream.firstOutcome().isCompletedExceptionally()) {
+            // A consumer with a listener has no poll that would throw this.
+            LOG.log(Level.WARNING, "A consumer of {0} has ended: {1}", config.topics(), why.getMessage());
+        }
         committer.close(why);
         if (ending != null) {
             ending.complete(null);
