@@ -16,9 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 
 /** A topic whose messages new log groups read again and again. */
-final class Backlog {
+public final class Backlog {
 
-    private static final int PARTITIONS = 6;
+    public static final int PARTITIONS = 6;
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final ProducerConfig config;
@@ -29,13 +29,13 @@ final class Backlog {
     private int groupsMade;
 
     /** @param clients makes a new client for each number */
-    Backlog(ProducerConfig config, IntFunction<MqClient> clients) {
+    public Backlog(ProducerConfig config, IntFunction<MqClient> clients) {
         this.config = config;
         this.clients = clients;
     }
 
     /** Answers how many messages were stored a second. */
-    double publish(int messages, int bytes) {
+    public double publish(int messages, int bytes) {
         stored += messages;
         try (MqClient client = clients.apply(0)) {
             client.admin().createTopic(config.topic(), PARTITIONS).join();
@@ -51,7 +51,7 @@ final class Backlog {
     }
 
     /** Has new groups read everything at the same time; answers how many messages they got a second. */
-    double deliver(int groups) {
+    public double deliver(int groups) {
         ExecutorService threads = Executors.newFixedThreadPool(groups);
         long start = System.nanoTime();
         try {

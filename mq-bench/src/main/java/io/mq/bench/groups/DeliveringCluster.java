@@ -1,13 +1,10 @@
 package io.mq.bench.groups;
 
+import io.mq.bench.delivery.Backlog;
 import io.mq.bench.server.Directories;
 import io.mq.bench.server.MetricsPage;
-import io.mq.client.ConsumedBatch;
-import io.mq.client.Consumer;
-import io.mq.client.ConsumerConfig;
-import io.mq.client.Message;
 import io.mq.client.MqClient;
-import io.mq.client.Producer;
+import io.mq.client.ProducerConfig;
 import io.mq.system.cluster.Cluster;
 import io.mq.system.cluster.LoopbackNetwork;
 import io.mq.system.cluster.Node;
@@ -23,21 +20,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** Three nodes with messages that consumer groups read again and again. */
 final class DeliveringCluster implements Closeable {
 
     static final String TOPIC = "bench-groups";
     private static final int NODES = 3;
-    static final int PARTITIONS = 6;
+    static final int PARTITIONS = Backlog.PARTITIONS;
 
     /** Six application servers that boot at once take minutes on two cores. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
-
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private final Path directory;
     private final Cluster cluster;
@@ -45,10 +37,8 @@ final class DeliveringCluster implements Closeable {
     /** Of each node, what it had done after the warm-up; empty until then. */
     private List<Work> before = List.of();
 
-    private long stored;
-
-    /** How many groups there have been: each begins anew. */
-    private int groupsMade;
+    private final Backlog backlog = new Backlog(ProducerConfig.builder(TOPIC).build(), this::client);
+    private boolean isWarm;
 
     /** What a node has delivered, and the processor time that it has taken for whatever it has done. */
     record Work(long messages, long bytes, long cpuNanos) {
@@ -93,50 +83,15 @@ final class DeliveringCluster implements Closeable {
 
     /** Answers how many messages were stored a second. */
     double publish(int messages, int bytes) {
-        stored += messages;
-        try (MqClient client = client(0)) {
-            client.admin().createTopic(TOPIC, PARTITIONS).join();
-            try (Producer producer = client.producer(TOPIC)) {
-                long start = System.nanoTime();
-                for (int i = 0; i < messages; i++) {
-                    var unused = producer.send(Message.of(new byte[bytes]));
-                }
-                producer.flush();
-                return messages / ((System.nanoTime() - start) / 1e9);
-            }
-        }
+        return backlog.publish(messages, bytes);
     }
 
     /** Has new groups read everything at the same time; answers how many messages they got a second. */
     double deliver(int groups) throws IOException {
-        boolean isFirstThatCounts = groupsMade > 0 && before.isEmpty();
+        boolean isFirstThatCounts = isWarm && before.isEmpty();
         before = isFirstThatCounts ? total() : before;
-        ExecutorService threads = Executors.newFixedThreadPool(groups);
-        long start = System.nanoTime();
-        try {
-            List<CompletableFuture<Void>> reading = new ArrayList<>();
-            for (int i = 0; i < groups; i++) {
-                int number = groupsMade++;
-                reading.add(CompletableFuture.runAsync(() -> read(number), threads));
-            }
-            reading.forEach(CompletableFuture::join);
-        } finally {
-            threads.shutdown();
-        }
-        return groups * stored / ((System.nanoTime() - start) / 1e9);
-    }
-
-    private void read(int number) {
-        try (MqClient client = client(number);
-                Consumer consumer = client.consumer(
-                        ConsumerConfig.group("group-" + number, TOPIC).build())) {
-            long left = stored;
-            while (left > 0) {
-                for (ConsumedBatch batch : consumer.pollBatches(POLL)) {
-                    left -= batch.count();
-                }
-            }
-        }
+        isWarm = true;
+        return backlog.deliver(groups);
     }
 
     /** kill -9 of the node that leads the first shard. */

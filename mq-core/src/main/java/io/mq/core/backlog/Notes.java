@@ -4,6 +4,7 @@ import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -60,8 +61,12 @@ public record Notes(
         return new Notes(Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, false);
     }
 
+    boolean isEmpty() {
+        return Objects.equals(this, NONE);
+    }
+
     int heapBytes() {
-        return this == NONE ? 0 : 160 + 2 * reason.length();
+        return isEmpty() ? 0 : 160 + 2 * reason.length();
     }
 
     void pack(Packer out) {

@@ -94,7 +94,7 @@ final class Slot {
                 out.add(own.company);
             });
         }
-        out.addOptional(Optional.of(notes).filter(own -> own != Notes.NONE), own -> own.pack(out));
+        out.addOptional(Optional.of(notes).filter(own -> !own.isEmpty()), own -> own.pack(out));
     }
 
     static Slot unpack(Unpacker in, Slot before) {

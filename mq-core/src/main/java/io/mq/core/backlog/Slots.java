@@ -36,16 +36,32 @@ final class Slots {
     /** No slot is due before. */
     private long nextDue = Expiry.NEVER;
 
+    /** The page that was used last, which is mostly the next one, too; may be null. */
+    private Page recent;
+
     private long slotBytes;
     private long reasonChars;
 
     private static final class Page {
         final ArrayList<Slot> slots = new ArrayList<>();
         final int[] counts = new int[STATUSES];
+        final long number;
         long nextDue = Expiry.NEVER;
+
+        /** Whether it is among {@link Slots#changed}. */
+        boolean isChanged;
+
+        Page(long number) {
+            this.number = number;
+        }
 
         /** Of the first slot at or after an offset. */
         int indexOf(long offset) {
+            // Where nothing has been settled out of turn, there are no gaps to search through.
+            long guess = slots.isEmpty() ? -1 : offset - slots.get(0).offset;
+            if (guess >= 0 && guess < slots.size() && slots.get((int) guess).offset == offset) {
+                return (int) guess;
+            }
             int low = 0;
             for (int high = slots.size(); low < high; ) {
                 int middle = (low + high) >>> 1;
@@ -69,7 +85,7 @@ final class Slots {
     }
 
     void add(Slot slot) {
-        Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, number -> new Page());
+        Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, Page::new);
         page.slots.add(page.indexOf(slot.offset), slot);
         enter(page, slot);
     }
@@ -79,7 +95,8 @@ final class Slots {
         page.slots.remove(page.indexOf(slot.offset));
         count(page, slot, -1);
         if (page.slots.isEmpty()) {
-            pages.remove(slot.offset / PAGE_OFFSETS);
+            pages.remove(page.number);
+            recent = null;
         }
     }
 
@@ -88,7 +105,7 @@ final class Slots {
         count(page, slot, -1);
         slot.status = status;
         slot.time = time;
-        slot.notes = notes.equals(Notes.NONE) ? Notes.NONE : notes;
+        slot.notes = notes.isEmpty() ? Notes.NONE : notes;
         enter(page, slot);
     }
 
@@ -108,11 +125,17 @@ final class Slots {
         counts[slot.status.ordinal()] += sign;
         slotBytes += (long) sign * (Slot.HEAP_BYTES + slot.notes.heapBytes());
         reasonChars += (long) sign * slot.notes.reason().length();
-        changed.add(slot.offset / PAGE_OFFSETS);
+        if (!page.isChanged) {
+            page.isChanged = true;
+            changed.add(page.number);
+        }
     }
 
     private Page pageOf(long offset) {
-        return pages.get(offset / PAGE_OFFSETS);
+        if (recent == null || recent.number != offset / PAGE_OFFSETS) {
+            recent = pages.get(offset / PAGE_OFFSETS);
+        }
+        return recent;
     }
 
     /** Null where there is none. */
@@ -135,6 +158,10 @@ final class Slots {
     /** The first of a status at or after an offset; null where there is none. */
     Slot next(Status status, long offset) {
         long from = Math.max(offset, floors[status.ordinal()]);
+        Slot right = find(from);
+        if (right != null && right.status == status) {
+            return right;
+        }
         for (Page page : pages.tailMap(from / PAGE_OFFSETS).values()) {
             if (page.counts[status.ordinal()] == 0) {
                 continue;
@@ -197,7 +224,10 @@ final class Slots {
         Map<Long, Optional<ByteBuffer>> taken = new HashMap<>();
         for (long number : changed) {
             Optional<Page> page = Optional.ofNullable(pages.get(number));
-            page.ifPresent(thinned -> thinned.slots.trimToSize());
+            page.ifPresent(saved -> {
+                saved.isChanged = false;
+                saved.slots.trimToSize();
+            });
             taken.put(number, page.map(present -> Packer.pack(present::pack)));
         }
         changed.clear();
@@ -216,6 +246,7 @@ final class Slots {
             slot = Slot.unpack(in, slot);
             add(slot);
         }
+        pageOf(slot.offset).isChanged = false;
         changed.clear();
     }
 }

@@ -40,7 +40,7 @@ public final class Packer {
 
     /** The same, cut to so many characters. */
     public static String asStored(String text, int charsMax) {
-        return asStored(text.substring(0, Math.min(text.length(), charsMax)));
+        return text.isEmpty() ? text : asStored(text.substring(0, Math.min(text.length(), charsMax)));
     }
 
     public Packer add(long number) {
@@ -72,7 +72,7 @@ public final class Packer {
     }
 
     public Packer add(String text) {
-        return add(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+        return text.isEmpty() ? add(0) : add(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     public Packer add(ByteBuffer bytes) {

@@ -43,6 +43,9 @@ final class StoredRecords {
     private final StateView state;
     private final DeliveryContext context;
 
+    /** The batch that was used last; may be null. */
+    private volatile Batch recent;
+
     /** Guarded by {@code this}, with all that follows. By their first records. */
     private final NavigableMap<Place, Batch> kept =
             new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
@@ -56,7 +59,9 @@ final class StoredRecords {
     /** @param records none where nobody can read them */
     private record Batch(Place first, int count, long appendedAt, List<ByteBuffer> records, long heapBytes) {
         boolean has(Place place) {
-            return first.log().equals(place.log()) && place.offset() < first.offset() + count;
+            return first.log().equals(place.log())
+                    && first.offset() <= place.offset()
+                    && place.offset() < first.offset() + count;
         }
     }
 
@@ -159,7 +164,17 @@ final class StoredRecords {
         }
     }
 
-    private synchronized Optional<Batch> remembered(Place place) {
+    private Optional<Batch> remembered(Place place) {
+        Batch last = recent;
+        if (last != null && last.has(place)) {
+            return Optional.of(last);
+        }
+        Optional<Batch> found = lookUp(place);
+        recent = found.orElse(null);
+        return found;
+    }
+
+    private synchronized Optional<Batch> lookUp(Place place) {
         return Optional.ofNullable(kept.floorEntry(place))
                 .map(Map.Entry::getValue)
                 .filter(batch -> batch.has(place));

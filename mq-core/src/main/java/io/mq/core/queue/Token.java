@@ -6,25 +6,32 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.HexFormat;
 
 /** What settles a leased message: {@code <message id>-<lease id>}. Clients take it as it is. */
 record Token(PartitionId partition, long offset, long leaseId) {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})-(\\d{1,9})-(\\d{1,18})-([0-9a-f]{1,16})");
 
     /** @throws BrokerException {@link Reason#INVALID_FIELD} for what no receive from this topic has answered */
     static Token parse(String text, Topic topic) {
-        Matcher parts = FORM.matcher(text);
-        if (!parts.matches()
-                || Integer.parseInt(parts.group(1)) != topic.id()
-                || Integer.parseInt(parts.group(2)) >= topic.partitions()) {
-            throw Bounds.invalid("token", "must be one that came with a message of topic '%s'".formatted(topic.name()));
+        int afterTopic = text.indexOf('-');
+        int afterPartition = text.indexOf('-', afterTopic + 1);
+        int afterOffset = text.indexOf('-', afterPartition + 1);
+        try {
+            int partition = Integer.parseInt(text, afterTopic + 1, afterPartition, 10);
+            if (Integer.parseInt(text, 0, afterTopic, 10) != topic.id() || partition >= topic.partitions()) {
+                throw foreignTo(topic);
+            }
+            return new Token(
+                    topic.partition(partition),
+                    Long.parseLong(text, afterPartition + 1, afterOffset, 10),
+                    HexFormat.fromHexDigitsToLong(text, afterOffset + 1, text.length()));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw foreignTo(topic);
         }
-        return new Token(
-                topic.partition(Integer.parseInt(parts.group(2))),
-                Long.parseLong(parts.group(3)),
-                Long.parseUnsignedLong(parts.group(4), 16));
+    }
+
+    private static BrokerException foreignTo(Topic topic) {
+        return Bounds.invalid("token", "must be one that came with a message of topic '%s'".formatted(topic.name()));
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class QueueSession {
         requireConsumer(request.topic(), request.group());
         session.requireRoomToConsume();
         CompletableFuture<Parcel> received = broker.queues().receive(request, messagesMax, wait);
-        var whenCounted = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
+        var unused = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
         return received;
     }
 
