@@ -276,6 +276,22 @@ public final class Backlog {
         return Optional.ofNullable(slots.find(offset)).map(this::itemOf);
     }
 
+    /** What a message at or after {@link #next} is going to be, where an earlier one of its key is open. */
+    public synchronized Optional<Item> blocked(Arrival arrival) {
+        return order.firstOf(arrival.key())
+                .filter(first -> first.offset < arrival.offset())
+                .map(first -> new Item(
+                        arrival.offset(),
+                        Status.BLOCKED,
+                        0,
+                        arrival.appendedAt(),
+                        0,
+                        Optional.empty(),
+                        OptionalLong.of(first.offset),
+                        new Place(id.partition(), arrival.offset()),
+                        Notes.NONE));
+    }
+
     public synchronized List<Item> list(Status status, long fromOffset, int max) {
         return slots.from(status, fromOffset).limit(max).map(this::itemOf).toList();
     }

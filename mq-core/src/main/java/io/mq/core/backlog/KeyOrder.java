@@ -2,6 +2,7 @@ package io.mq.core.backlog;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -159,6 +160,10 @@ final class KeyOrder {
                         .filter(slot -> slot.status == Status.LEASED)
                         .findFirst()
                         .orElseThrow();
+    }
+
+    Optional<Slot> firstOf(long key) {
+        return Optional.ofNullable(byKey.get(key)).map(line -> line.first);
     }
 
     int heldBy(long memberId) {

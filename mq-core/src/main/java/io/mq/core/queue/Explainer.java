@@ -61,8 +61,7 @@ final class Explainer {
         Backlog backlog =
                 context.state().backlog(group, topic, message.partition()).orElseThrow();
         if (place.offset() >= backlog.next()) {
-            return unlessPassedOver(
-                    place, () -> Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog)));
+            return unlessPassedOver(place, () -> ahead(backlog, place.offset()));
         }
         return backlog.find(place.offset())
                 .map(item -> explain(backlog, item))
@@ -71,6 +70,15 @@ final class Explainer {
                         () -> unlessFiltered(
                                 place,
                                 "The group is done with the message. Whether it was acknowledged, skipped or expired is not kept that far back."));
+    }
+
+    /** Of a message that the queue has not read ahead to. */
+    private Explanation ahead(Backlog backlog, long offset) {
+        return context.intake().read(topic, backlog.id(), offset, 1).arrivals().stream()
+                .findAny()
+                .flatMap(backlog::blocked)
+                .map(item -> explain(backlog, item))
+                .orElseGet(() -> Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog)));
     }
 
     private Explanation inLog(Place place, GroupOffset committed, List<MemberDescription> readers) {

@@ -137,6 +137,7 @@ class QueuesTest extends QueueFixture {
                 assertThat(figures().pauses()).singleElement().asString().contains("wait behind"));
         assertThat(figures().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
         assertThat(explain(3).behindOffset()).hasValue(0);
+        assertThat(explain(14_999).behindOffset()).hasValue(0);
         queues().operations()
                 .skip(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
                 .join();
