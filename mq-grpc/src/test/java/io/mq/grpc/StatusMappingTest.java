@@ -64,6 +64,9 @@ class StatusMappingTest {
             Map.entry(Reason.TOKEN_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.RULE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.QUOTA_NOT_FOUND, Code.NOT_FOUND),
+            Map.entry(Reason.LEASE_LOST, Code.ABORTED),
+            Map.entry(Reason.WRONG_ACK_MODE, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.MESSAGE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.INTERNAL, Code.INTERNAL)));
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.Audit;
 import io.mq.core.session.OtherUsers;
 import io.mq.core.session.SessionConfig;
@@ -29,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,6 +140,9 @@ class BrokerMetricsTest {
     void everyNameIsDocumentedWithItsTypeAndEveryDocumentedNameIsThere() throws IOException {
         createTopic("orders", 1);
         broker.groups().commit("billing", "orders", 0, 0, "").join();
+        broker.queues()
+                .receive(new WorkRequest("orders", "workers", "", "test", Optional.empty()), 1, Duration.ZERO)
+                .join();
         Map<String, String> documented = new TreeMap<>();
         Matcher rows = Pattern.compile("\\| `(mq_\\w+)` \\| (\\w+) \\|").matcher(ofASingleNode(Files.readString(PAGE)));
         while (rows.find()) {
