@@ -22,12 +22,12 @@ import java.util.OptionalInt;
 /**
  * What the first request of a call says of who serves it.
  *
- * @param home the name of the readers that it is about: that of their group, or of the topic where there is none
+ * @param group that it is about; empty for a reader that has none
  * @param topics that whoever serves it has to know from the beginning
  * @param wantsMessages whether it is a consumer's call that messages are sent on
  * @param shard the only one whose messages are wanted
  */
-record RequestAddress(String home, List<String> topics, boolean wantsMessages, OptionalInt shard) {
+record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard) {
 
     /** Of a request that cannot be read: whoever serves it refuses it. */
     private static final RequestAddress ANYWHERE = ofGroup("");
@@ -78,18 +78,22 @@ record RequestAddress(String home, List<String> topics, boolean wantsMessages, O
     }
 
     private static RequestAddress of(String group, List<String> topics) {
-        return new RequestAddress(
-                group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group, topics, false, OptionalInt.empty());
+        return new RequestAddress(group, topics, false, OptionalInt.empty());
     }
 
     private RequestAddress wantingMessages(OptionalInt ofShard) {
-        return new RequestAddress(home, topics, true, ofShard);
+        return new RequestAddress(group, topics, true, ofShard);
+    }
+
+    /** The name of the readers that it is about: that of their group, or of the topic where there is none. */
+    String home() {
+        return group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group;
     }
 
     /** Whether this node knows enough to say who serves the call: a new group may be a queue group, or have a filter. */
     boolean isKnownTo(Broker broker) {
         return broker.knowsTopics(topics)
-                && (!wantsMessages || shard.isPresent() || topics.contains(home) || broker.knowsGroup(home));
+                && (!wantsMessages || shard.isPresent() || group.isEmpty() || broker.knowsGroup(group));
     }
 
     /** Whose leader serves the call; {@link Leadership#ALONE} stands for this node. */
@@ -99,9 +103,9 @@ record RequestAddress(String home, List<String> topics, boolean wantsMessages, O
             int number = shard.getAsInt();
             return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
         }
-        return wantsMessages && broker.feedsConsumers() && !broker.isQueueGroup(home)
+        return wantsMessages && broker.feedsConsumers() && !broker.isQueueGroup(group)
                 ? Leadership.ALONE
-                : broker.home(home);
+                : broker.home(home());
     }
 
     /** Whether the requests of a method say who serves them. */

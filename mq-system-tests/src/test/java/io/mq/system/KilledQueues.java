@@ -4,7 +4,9 @@ import static io.mq.system.ConsumersContract.PARTITIONS;
 import static io.mq.system.Tail.soon;
 import static io.mq.system.chaos.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.StatusRuntimeException;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.Message;
 import io.mq.proto.PublishBatchRequest;
@@ -13,6 +15,7 @@ import io.mq.proto.RedriveRequest;
 import io.mq.proto.Settlement.Action;
 import io.mq.system.chaos.QueueRound;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +30,7 @@ final class KilledQueues {
     static final int DELAYED = 5_000_000;
 
     private static final int BATCH_MESSAGES = 5000;
+    private static final int DELAYED_BATCH_MESSAGES = 20_000;
 
     /** For each partition: a redrive of ten seconds. */
     private static final int DEAD = 20;
@@ -100,11 +104,19 @@ final class KilledQueues {
 
     private void delayMillions() throws IOException {
         heapBytesWithoutDelayed = servers.liveHeapBytes(0);
-        PublishBatchRequest batch = TestQueue.batch(BATCH_MESSAGES).build();
-        IntStream.range(0, DELAYED / BATCH_MESSAGES)
-                .parallel()
-                .forEach(i -> delayed.publish(
-                        i % PARTITIONS, batch.toBuilder().setDelay(millis(TimeUnit.MINUTES.toMillis(60L + i)))));
+        PublishBatchRequest batch = TestQueue.batch(DELAYED_BATCH_MESSAGES).build();
+        // An election under this load leaves the outcome of some calls unknown; the count says what is missing.
+        await().atMost(Duration.ofMinutes(5))
+                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .until(() -> {
+                    long stored = delayed.describeTopic().getScheduled();
+                    for (long i = stored / DELAYED_BATCH_MESSAGES; i < DELAYED / DELAYED_BATCH_MESSAGES; i++) {
+                        delayed.publish(
+                                (int) i % PARTITIONS,
+                                batch.toBuilder().setDelay(millis(TimeUnit.MINUTES.toMillis(60 + i))));
+                    }
+                    return stored >= DELAYED;
+                });
         heapBytesWithDelayed = servers.liveHeapBytes(0);
     }
 

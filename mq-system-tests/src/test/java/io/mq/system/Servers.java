@@ -104,8 +104,13 @@ final class Servers implements AutoCloseable {
         return new TestQueue(() -> client(next.getAndIncrement()), name, name);
     }
 
+    /** The collection may stop the node for long enough to cost it its shards, so this waits until it has them back. */
     long liveHeapBytes(int node) throws IOException {
-        return processes.get(node).liveHeapBytes();
+        long bytes = processes.get(node).liveHeapBytes();
+        if (count() > 1) {
+            awaitBalance();
+        }
+        return bytes;
     }
 
     /** Returns when a node that was killed leads its share again. */
