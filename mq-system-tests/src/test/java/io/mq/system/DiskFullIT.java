@@ -81,6 +81,12 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
+            // A fast producer is stopped before the mark, and would be let in again a moment later.
+            Files.write(
+                    disk.resolve("ballast"),
+                    new byte
+                            [Math.toIntExact(
+                                    Math.max(0, Files.getFileStore(disk).getUsableSpace() - (25 << 20)))]);
 
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.calls()

@@ -92,7 +92,8 @@ public final class BatchPublisher {
                     "batch",
                     "must have no producer_id where it is scheduled: sequences belong to a partition's offsets");
         }
-        return shards.withTopic(topicName, topic -> publish(topic, wanted, batch, durability, due));
+        return shards.withPartition(
+                topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due));
     }
 
     private CompletableFuture<Published> publish(

@@ -47,7 +47,7 @@ public final class Publisher {
      * @throws BrokerException where the request is refused at once; a later refusal fails the future
      */
     public CompletableFuture<Published> publish(PublishRequest request) {
-        return shards.withTopic(request.topic(), topic -> publish(topic, request));
+        return shards.withPartition(request.topic(), request.partition().orElse(0), topic -> publish(topic, request));
     }
 
     private CompletableFuture<Published> publish(Topic topic, PublishRequest request) {

@@ -144,7 +144,10 @@ public final class Reader {
 
     private <T> CompletableFuture<T> read(
             String topicName, int partition, long offset, Duration wait, LogRead<T> logRead) {
-        Topic topic = state.requireTopic(topicName);
+        return shards.withPartition(topicName, partition, topic -> begin(topic, partition, offset, wait, logRead));
+    }
+
+    private <T> CompletableFuture<T> begin(Topic topic, int partition, long offset, Duration wait, LogRead<T> logRead) {
         PartitionId id = Catalog.require(topic, partition);
         Call<T> call = new Call<>(
                 topic, id, context.nanoClock().getAsLong() + wait.toNanos(), logRead, new CompletableFuture<>());

@@ -108,7 +108,12 @@ final class Shards {
      * there.
      */
     <T> CompletableFuture<T> withTopic(String name, Function<Topic, CompletableFuture<T>> action) {
-        Optional<Topic> known = state.topic(name);
+        return withPartition(name, 0, action);
+    }
+
+    /** The same where this node may not have heard yet that a partition was added. */
+    <T> CompletableFuture<T> withPartition(String name, int partition, Function<Topic, CompletableFuture<T>> action) {
+        Optional<Topic> known = state.topic(name).filter(topic -> partition < topic.partitions());
         return known.isPresent() || all.size() == 1
                 ? action.apply(known.orElseGet(() -> state.requireTopic(name)))
                 : caughtUp().thenCompose(done -> action.apply(state.requireTopic(name)));
