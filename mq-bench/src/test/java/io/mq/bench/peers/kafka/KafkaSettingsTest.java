@@ -43,7 +43,9 @@ class KafkaSettingsTest {
     @Test
     void aSingleNodeIsAskedForOneCopy() {
         assertThat(KafkaServer.settings(Topology.ALONE, false))
-                .isEqualTo(Map.of("offsets.topic.replication.factor", "1"));
+                .containsEntry("offsets.topic.replication.factor", "1")
+                .containsEntry("share.coordinator.state.topic.replication.factor", "1")
+                .doesNotContainKeys("min.insync.replicas", "log.flush.interval.messages");
     }
 
     @Test
