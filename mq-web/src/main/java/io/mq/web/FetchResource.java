@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.broker.Fetched;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
 import io.mq.web.MessageJson.MessageList;
@@ -18,6 +19,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Messages on their way out, by offset. */
@@ -42,7 +44,12 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return session.fetch(topic, partition, offset == null ? startOf(topic, partition) : offset, max, maxBytes, wait)
+        // The fetch comes first, since it waits for word of a topic that another node has just created.
+        return session.fetch(topic, partition, offset == null ? 0 : offset, max, maxBytes, wait)
+                .exceptionallyCompose(failure -> offset == null
+                                && Failures.refusal(failure, "the fetch failed").reason() == Reason.OFFSET_OUT_OF_RANGE
+                        ? session.fetch(topic, partition, startOf(topic, partition), max, maxBytes, wait)
+                        : CompletableFuture.failedFuture(failure))
                 .thenApply(fetched -> MessageList.of(fetched, encoding));
     }
 
