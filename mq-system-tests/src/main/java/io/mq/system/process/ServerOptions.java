@@ -32,8 +32,12 @@ public record ServerOptions(
     /** A system property with the options that {@code ./mq server} gives the virtual machine, or {@code @} and their file. */
     private static final String SHIPPED_PROPERTY = "mq.system.server-jvm";
 
-    /** The first compiler alone starts faster, and speed is not at stake as a rule. */
-    private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
+    /** Speed and memory are not at stake as a rule, and with these a start takes a third of the processors' time. */
+    private static final List<String> QUICK_START = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:InitialHeapSize=192m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     /** A server on free ports with its data in {@code directory}. */
     public static ServerOptions in(Path directory) {
@@ -46,7 +50,7 @@ public record ServerOptions(
                 directory.toAbsolutePath(),
                 Map.of(),
                 List.of("--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0", "--data-dir", "data"),
-                Stream.concat(shipped().stream(), Stream.of(QUICK_START)).toList(),
+                Stream.concat(shipped().stream(), QUICK_START.stream()).toList(),
                 List.of());
     }
 
