@@ -42,7 +42,7 @@ abstract class PacedNeighbour implements BadNeighbour {
     }
 
     @Override
-    public final long acts() {
+    public long acts() {
         return pace.acts();
     }
 

@@ -8,6 +8,8 @@ import io.mq.system.process.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Guesses a password, and never the same twice. */
 final class WrongPasswords extends PacedNeighbour {
@@ -18,7 +20,11 @@ final class WrongPasswords extends PacedNeighbour {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    private long guesses;
+    /** Far more than a node lets a connection have open. Further calls would only wait on this process's heap. */
+    private static final int OPEN_MAX = 5_000;
+
+    private final Semaphore room = new Semaphore(OPEN_MAX);
+    private final AtomicLong guesses = new AtomicLong();
 
     WrongPasswords(Endpoint server) {
         super(server, TOPIC, PER_SECOND, asNobody(server));
@@ -31,10 +37,24 @@ final class WrongPasswords extends PacedNeighbour {
 
     @Override
     void act() {
-        byte[] guess = ("admin:guess-" + guesses++).getBytes(StandardCharsets.UTF_8);
+        if (!room.tryAcquire()) {
+            return;
+        }
+        byte[] guess = ("admin:guess-" + guesses.incrementAndGet()).getBytes(StandardCharsets.UTF_8);
         Metadata headers = new Metadata();
         headers.put(AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(guess));
         calls().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .publish(PublishRequest.newBuilder().setTopic(TOPIC).build(), new Ignored<>());
+                .publish(PublishRequest.newBuilder().setTopic(TOPIC).build(), new Ignored<>() {
+                    @Override
+                    public void onError(Throwable refusal) {
+                        room.release();
+                    }
+                });
+    }
+
+    /** The guesses that it got to make, which shows how much the node has slowed it. */
+    @Override
+    public long acts() {
+        return guesses.get();
     }
 }
