@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import static io.mq.core.message.Bounds.invalid;
+
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.DeliveryAttempts;
 import io.mq.core.delivery.Duty;
@@ -69,10 +71,6 @@ final class ConsumeMessages {
         if (!condition) {
             throw invalid(field, text);
         }
-    }
-
-    static BrokerException invalid(String field, String text) {
-        return BrokerException.of(Reason.INVALID_FIELD, field + " " + text, Map.of("field", field));
     }
 
     /** The same request, in which a member of a group has a name. */

@@ -1,6 +1,6 @@
 package io.mq.grpc;
 
-import static io.mq.grpc.ConsumeMessages.invalid;
+import static io.mq.core.message.Bounds.invalid;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.command.CommitOffsetCommand.Committed;

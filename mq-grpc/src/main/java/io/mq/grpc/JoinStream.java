@@ -9,6 +9,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.delivery.Tenure;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
@@ -107,7 +108,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
             case PROGRESS -> progressed(request.getProgress());
             case LARGE_MESSAGE -> leftAfter(request.getLargeMessage());
             case CREDIT, COMMIT, SETTLE, READ, REQUEST_NOT_SET ->
-                throw ConsumeMessages.invalid(
+                throw Bounds.invalid(
                         "request",
                         "must be one of init, release, progress and large_message; the others belong to Consume");
         }

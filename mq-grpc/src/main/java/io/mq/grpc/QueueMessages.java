@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.message.Bounds;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.Settlement;
@@ -106,7 +107,7 @@ final class QueueMessages {
                 return constant;
             }
         }
-        throw ConsumeMessages.invalid(
+        throw Bounds.invalid(
                 field, "must be one of " + Arrays.stream(known).map(Enum::name).collect(Collectors.joining(", ")));
     }
 }

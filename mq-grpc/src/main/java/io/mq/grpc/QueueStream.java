@@ -75,8 +75,7 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
             }
             case SETTLE -> settle(request.getSettle().getSettlementsList());
             case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
-                throw ConsumeMessages.invalid(
-                        "request", "must be one of init, credit and settle where ack_mode is QUEUE");
+                throw Bounds.invalid("request", "must be one of init, credit and settle where ack_mode is QUEUE");
         }
     }
 

@@ -2,7 +2,6 @@ package io.mq.web;
 
 import io.mq.core.broker.Fetched;
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
 import io.mq.web.MessageJson.MessageList;
@@ -19,7 +18,6 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Messages on their way out, by offset. */
@@ -44,21 +42,10 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        // The fetch comes first, since it waits for word of a topic that another node has just created.
-        return session.fetch(topic, partition, offset == null ? 0 : offset, max, maxBytes, wait)
-                .exceptionallyCompose(failure -> offset == null
-                                && Failures.refusal(failure, "the fetch failed").reason() == Reason.OFFSET_OUT_OF_RANGE
-                        ? session.fetch(topic, partition, startOf(topic, partition), max, maxBytes, wait)
-                        : CompletableFuture.failedFuture(failure))
-                .thenApply(fetched -> MessageList.of(fetched, encoding));
-    }
-
-    private long startOf(String topic, int partition) {
-        return session.describeTopic(topic).partitions().stream()
-                .filter(description -> description.partition() == partition)
-                .findFirst()
-                .map(description -> description.start())
-                .orElse(0L);
+        CompletionStage<Fetched> answer = offset == null
+                ? session.fetchOldest(topic, partition, max, maxBytes, wait)
+                : session.fetch(topic, partition, offset, max, maxBytes, wait);
+        return answer.thenApply(fetched -> MessageList.of(fetched, encoding));
     }
 
     @GET

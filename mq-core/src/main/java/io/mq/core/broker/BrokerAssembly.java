@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Puts a broker together from its parts, in the order in which they need each other. */
 final class BrokerAssembly {
@@ -105,16 +104,17 @@ final class BrokerAssembly {
         Shards shards = new Shards(opened, seat.isPresent());
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
+        GroupStarter starter = new GroupStarter(shards, delivery, sequencer);
         GroupHomes homes = new GroupHomes(shards, platform.nanoClock());
         Subscriptions subscriptions = new Subscriptions(
                 shards.state(),
                 delivery,
                 config.delivery(),
-                new GroupStarter(shards, delivery, sequencer),
+                starter,
                 new PartitionAssigner(shards, homes),
                 homes,
                 platform.clock());
-        return assemble(shards, relays, subscriptions, delivery, sequencer, homes);
+        return assemble(shards, relays, subscriptions, delivery, sequencer, starter, homes);
     }
 
     private int shardCount() {
@@ -179,6 +179,7 @@ final class BrokerAssembly {
             Subscriptions subscriptions,
             DeliveryContext delivery,
             GroupSequencer sequencer,
+            GroupStarter starter,
             GroupHomes homes)
             throws IOException {
         DiskSpace diskSpace = new DiskSpace(
@@ -212,25 +213,26 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
-        // Groups describe their queues, and queues create their groups; the box breaks the circle.
-        AtomicReference<GroupConfigurer> configurer = new AtomicReference<>();
+        GroupRoster roster = new GroupRoster(shards, subscriptions, config.limits(), sequencer);
+        GroupConfigurer configurer = new GroupConfigurer(shards, roster, subscriptions, platform.clock());
         Queues queues = new Queues(
-                new QueueShards(
-                        shards,
-                        topics,
-                        publisher,
-                        appender,
-                        homes,
-                        new GroupStarter(shards, delivery, sequencer),
-                        configurer::get),
+                new QueueShards(shards, topics, publisher, appender, homes, starter, configurer),
                 shards.state(),
                 delivery,
                 config.delivery(),
                 config.queueStateBytesMax(),
                 platform.random());
-        Groups groups =
-                new Groups(shards, subscriptions, delivery, config.limits(), platform.clock(), sequencer, queues);
-        configurer.set(groups.configurer());
+        Groups groups = new Groups(
+                shards,
+                subscriptions,
+                delivery,
+                config.limits(),
+                platform.clock(),
+                sequencer,
+                roster,
+                configurer,
+                queues);
+
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
         if (seat.isPresent()) {
             seat.get().opened(shards.all().stream().map(Shard::data).toList());
@@ -273,7 +275,7 @@ final class BrokerAssembly {
                         shards,
                         homes,
                         subscriptions,
-                        groups,
+                        roster,
                         registry,
                         config.limits(),
                         status::nodeId,

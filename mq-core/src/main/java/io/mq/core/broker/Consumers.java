@@ -26,7 +26,7 @@ public final class Consumers {
     private final Shards shards;
     private final GroupHomes homes;
     private final Subscriptions subscriptions;
-    private final Groups groups;
+    private final GroupRoster roster;
     private final GroupRegistry registry;
     private final Limits limits;
     private final Supplier<String> nodeId;
@@ -38,7 +38,7 @@ public final class Consumers {
             Shards shards,
             GroupHomes homes,
             Subscriptions subscriptions,
-            Groups groups,
+            GroupRoster roster,
             GroupRegistry registry,
             Limits limits,
             Supplier<String> nodeId,
@@ -48,7 +48,7 @@ public final class Consumers {
         this.registry = registry;
         this.unnamed = new AtomicLong(clock.millis() * 1000);
         this.subscriptions = subscriptions;
-        this.groups = groups;
+        this.roster = roster;
         this.limits = limits;
         this.nodeId = nodeId;
     }
@@ -63,7 +63,7 @@ public final class Consumers {
             return subscriptions.subscribe(request, subscriber);
         }
         requireValidMember(request);
-        groups.requireRoomFor(request.group());
+        roster.requireRoomFor(request.group());
         boolean isNew = !shards.state().hasGroup(request.group()) && !subscriptions.hasMembers(request.group());
         Subscription subscription = subscriptions.subscribe(
                 request.consumerId().isEmpty() ? request.withConsumerId(newId()) : request, subscriber);
@@ -98,7 +98,7 @@ public final class Consumers {
     }
 
     private void requireValidMember(SubscribeRequest request) {
-        groups.requireValidName(request.group());
+        roster.requireValidName(request.group());
         if (shards.state().settings(request.group()).isQueue()) {
             throw GroupConfigurer.queueGroup(request.group());
         }

@@ -22,13 +22,13 @@ import java.util.function.BiFunction;
  */
 public final class GroupConfigurer {
     private final Shards shards;
-    private final Groups groups;
+    private final GroupRoster roster;
     private final Subscriptions subscriptions;
     private final InstantSource clock;
 
-    GroupConfigurer(Shards shards, Groups groups, Subscriptions subscriptions, InstantSource clock) {
+    GroupConfigurer(Shards shards, GroupRoster roster, Subscriptions subscriptions, InstantSource clock) {
         this.shards = shards;
-        this.groups = groups;
+        this.roster = roster;
         this.subscriptions = subscriptions;
         this.clock = clock;
     }
@@ -67,14 +67,14 @@ public final class GroupConfigurer {
 
     private CompletableFuture<GroupSettings> configure(
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
-        groups.requireValidName(group);
+        roster.requireValidName(group);
         Shard catalog = shards.catalog();
         // A queue group has its settings before its offsets, so the offsets are looked at first.
         return shards.caughtUp()
                 .thenApply(done -> hasBegun(group))
                 .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))
                 .thenCompose(hasBegun -> {
-                    groups.requireRoomFor(group);
+                    roster.requireRoomFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
                     GroupSettings after =
                             change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun || before.isPresent());

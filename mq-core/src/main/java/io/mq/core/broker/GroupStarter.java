@@ -64,6 +64,16 @@ final class GroupStarter implements GroupStarts {
                 });
     }
 
+    /** Begins in partitions that were added, unless the group has been deleted by the time that its turn comes. */
+    CompletableFuture<Void> widen(String group, Topic topic) {
+        FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, StartPosition.EARLIEST);
+        return sequencer.change(
+                group,
+                () -> offsets.missing().size() == topic.partitions()
+                        ? CompletableFuture.completedFuture(null)
+                        : begin(group, topic, offsets, stored -> {}));
+    }
+
     /** The topic's partitions but for these. */
     private static List<Integer> others(Topic topic, Set<PartitionId> partitions) {
         return IntStream.range(0, topic.partitions())

@@ -3,7 +3,6 @@ package io.mq.core.broker;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
-import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.Levels;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
@@ -12,7 +11,6 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -53,6 +51,7 @@ public final class Groups {
     private final Seeker seeker;
     private final Queues queues;
     private final GroupConfigurer configurer;
+    private final GroupRoster roster;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     Groups(
@@ -62,6 +61,8 @@ public final class Groups {
             Limits limits,
             InstantSource clock,
             GroupSequencer sequencer,
+            GroupRoster roster,
+            GroupConfigurer configurer,
             Queues queues) {
         this.shards = shards;
         this.state = shards.state();
@@ -71,7 +72,8 @@ public final class Groups {
         this.sequencer = sequencer;
         this.seeker = new Seeker(shards, delivery, clock, sequencer);
         this.queues = queues;
-        this.configurer = new GroupConfigurer(shards, this, subscriptions, clock);
+        this.configurer = configurer;
+        this.roster = roster;
     }
 
     public GroupConfigurer configurer() {
@@ -167,7 +169,7 @@ public final class Groups {
                     limits.metadataCharsMax(),
                     "mq.limits.metadata-chars-max");
         }
-        requireRoomFor(group);
+        roster.requireRoomFor(group);
         Instant now = Instant.ofEpochMilli(clock.millis());
         return sequencer.commit(group, () -> {
             requirement.accept(id);
@@ -184,53 +186,6 @@ public final class Groups {
     }
 
     /**
-     * A group that nobody is in and that has never committed makes room for another one: programs may well join with a name
-     * of their own at each start.
-     *
-     * @throws BrokerException {@link Reason#LIMIT_REACHED} where a group would be one too many
-     */
-    void requireRoomFor(String group) {
-        // The names are worth counting only where the shards have that many in all.
-        if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
-            return;
-        }
-        Set<String> groups = state.groups();
-        int surplus = groups.size() + 1 - limits.groupsMax();
-        if (surplus > 0 && !forgetIdle(groups, surplus)) {
-            // A group whose last member leaves without a commit makes room.
-            throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
-                    .retryAfter(Subscriptions.ROOM_RETRY);
-        }
-    }
-
-    /** @return whether there are as many that may be forgotten */
-    private boolean forgetIdle(Set<String> groups, int count) {
-        Set<String> live = subscriptions.groupsWithMembers();
-        List<String> idle = groups.stream()
-                .filter(group -> !live.contains(group) && !hasSomethingToKeep(group))
-                .limit(count)
-                .toList();
-        idle.forEach(this::forgetIfIdle);
-        return idle.size() == count;
-    }
-
-    private boolean hasSomethingToKeep(String group) {
-        return state.offsets(group).anyMatch(GroupOffset::isCommitted)
-                || !state.settings(group).equals(GroupSettings.DEFAULTS);
-    }
-
-    private void forgetIfIdle(String group) {
-        // A commit that was submitted before is applied once the barriers have passed, and a later one waits for this
-        // change.
-        var unused = sequencer.change(
-                group,
-                () -> shards.passBarriers()
-                        .thenCompose(passed -> hasSomethingToKeep(group) || subscriptions.hasMembers(group)
-                                ? CompletableFuture.completedFuture(false)
-                                : deleteEverywhere(group)));
-    }
-
-    /**
      * Moves a group to other offsets, forward or back, in all partitions asked for or in none; of partitions in several
      * shards, those of one may be moved where another's fail. Its live members go on from there; what they were sent before
      * can no longer be committed beyond what they are sent again.
@@ -240,12 +195,12 @@ public final class Groups {
      */
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
-        requireRoomFor(request.group());
+        roster.requireRoomFor(request.group());
         return seeker.seek(request);
     }
 
     public void requireValidName(String group) {
-        Names.requireValid("consumer_group", group, limits.nameCharsMax());
+        roster.requireValidName(group);
     }
 
     /** To be told of readers that go away. */
@@ -349,7 +304,7 @@ public final class Groups {
                 .change(group, () -> {
                     // Somebody may have joined while another change was under way.
                     requireDeletable(group);
-                    return deleteEverywhere(group);
+                    return roster.deleteEverywhere(group);
                 })
                 .thenApply(wasThere -> {
                     subscriptions.groupDeleted(group);
@@ -372,13 +327,6 @@ public final class Groups {
         if (!state.hasGroup(group)) {
             throw notFound(group);
         }
-    }
-
-    private CompletableFuture<Boolean> deleteEverywhere(String group) {
-        return shards.all().stream()
-                .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
-                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))
-                .orElseThrow();
     }
 
     private static BrokerException notFound(String group) {

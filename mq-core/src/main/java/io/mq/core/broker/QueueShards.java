@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The broker as its queues have it. */
@@ -29,7 +28,7 @@ final class QueueShards implements QueueHost {
     private final Appender appender;
     private final GroupHomes homes;
     private final GroupStarter starter;
-    private final Supplier<GroupConfigurer> configurer;
+    private final GroupConfigurer configurer;
 
     QueueShards(
             Shards shards,
@@ -38,7 +37,7 @@ final class QueueShards implements QueueHost {
             Appender appender,
             GroupHomes homes,
             GroupStarter starter,
-            Supplier<GroupConfigurer> configurer) {
+            GroupConfigurer configurer) {
         this.shards = shards;
         this.topics = topics;
         this.publisher = publisher;
@@ -95,10 +94,7 @@ final class QueueShards implements QueueHost {
     @Override
     public CompletableFuture<Void> begin(String group, Topic topic, StartPosition start) {
         StateView state = shards.state();
-        if (state.settings(group).isQueue()
-                && IntStream.range(0, topic.partitions())
-                        .allMatch(partition ->
-                                state.offset(group, topic.partition(partition)).isPresent())) {
+        if (state.settings(group).isQueue() && state.hasBegunEverywhere(group, topic)) {
             return CompletableFuture.completedFuture(null);
         }
         if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
@@ -106,20 +102,12 @@ final class QueueShards implements QueueHost {
                     "topic",
                     "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
         }
-        return configurer
-                .get()
-                .requireQueue(group)
-                .thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
+        return configurer.requireQueue(group).thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
     }
 
-    /** It waits a moment, in which a group that is just beginning, or being deleted, gets or loses its other offsets. */
     @Override
     public CompletableFuture<Void> widen(String group, Topic topic) {
-        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
-                .thenCompose(waited -> shards.caughtUp())
-                .thenCompose(done -> shards.state().settings(group).isQueue()
-                        ? starter.begin(group, topic, StartPosition.EARLIEST, stored -> {})
-                        : CompletableFuture.completedFuture(null));
+        return starter.widen(group, topic);
     }
 
     @Override

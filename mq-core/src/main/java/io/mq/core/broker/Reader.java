@@ -78,6 +78,20 @@ public final class Reader {
                 (topic, id, log, from) -> messages(topic, id, log, from.orElse(offset), messagesMax, bytesMax));
     }
 
+    /** Like {@link #fetch}, from the oldest message that is kept. */
+    public CompletableFuture<Fetched> fetchOldest(
+            String topicName, int partition, int messagesMax, int bytesMax, Duration wait) {
+        // A first step finds the start, at which the next one may wait.
+        return read(
+                topicName,
+                partition,
+                -1,
+                wait,
+                (topic, id, log, from) -> from.isEmpty()
+                        ? new Step<Fetched>(null, log.start())
+                        : messages(topic, id, log, from.get(), messagesMax, bytesMax));
+    }
+
     /**
      * Reads stored batches from an offset on, which the first one may have in its middle.
      *

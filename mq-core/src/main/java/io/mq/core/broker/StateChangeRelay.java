@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -64,13 +65,16 @@ final class StateChangeRelay implements StateListener {
     @Override
     public void topicDeleted(Topic topic) {
         subscriptions.topicDeleted(topic);
-        dispatchers.topicDeleted(topic);
+        dispatchers.end(topic, BrokerException.topicDeleted(topic.name()));
         forget(topic);
     }
 
     @Override
     public void topicDiscarded(Topic topic) {
-        subscriptions.topicReplaced(topic);
+        BrokerException reason = BrokerException.notLeading(
+                "this node takes over what the others have of topic '%s'; subscribe again".formatted(topic.name()));
+        subscriptions.endReaders(topic, reason);
+        dispatchers.end(topic, reason);
         forget(topic);
     }
 

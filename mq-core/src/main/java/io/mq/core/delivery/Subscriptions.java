@@ -123,7 +123,7 @@ public final class Subscriptions {
         }
         Topic topic = state.requireTopic(request.topic());
         request.partition().ifPresent(partition -> Catalog.require(topic, partition));
-        requireRoom(counter(request).get());
+        config.requireRoom(counter(request).get());
         return topic;
     }
 
@@ -134,21 +134,6 @@ public final class Subscriptions {
     private Optional<BrokerException> refusal(SubscribeRequest request) {
         BrokerException forGood = closedFor;
         return forGood == null ? homes.refusal(request) : Optional.of(forGood);
-    }
-
-    private void requireRoom(int open) {
-        if (open >= config.subscriptionsMax()) {
-            throw BrokerException.of(
-                            Reason.LIMIT_REACHED,
-                            "there are %d subscriptions already; end some or raise mq.limits.subscriptions-max"
-                                    .formatted(open),
-                            Map.of(
-                                    "limit",
-                                    "mq.limits.subscriptions-max",
-                                    "max",
-                                    Integer.toString(config.subscriptionsMax())))
-                    .retryAfter(ROOM_RETRY);
-        }
     }
 
     private Subscription joinGroup(Topic topic, SubscribeRequest request, Subscriber subscriber) {
@@ -207,7 +192,7 @@ public final class Subscriptions {
         if (reason.isPresent()) {
             subscription.endLater(reason.get());
         } else if (now.isEmpty()) {
-            subscription.endLater(topicDeleted(topic.name()));
+            subscription.endLater(BrokerException.topicDeleted(topic.name()));
         } else if (now.get().partitions() > topic.partitions()) {
             topicChanged(now.get());
         }
@@ -264,28 +249,16 @@ public final class Subscriptions {
 
     public void topicDeleted(Topic topic) {
         groups.topicDeleted(topic);
-        endReaders(topic, topicDeleted(topic.name()));
+        endReaders(topic, BrokerException.topicDeleted(topic.name()));
     }
 
-    /** What this node has of a topic is replaced by what another node has: who reads it is to begin anew. */
-    public void topicReplaced(Topic topic) {
-        endReaders(
-                topic,
-                BrokerException.notLeading("this node takes over what the others have of topic '%s'; subscribe again"
-                        .formatted(topic.name())));
-    }
-
-    private void endReaders(Topic topic, BrokerException reason) {
+    /** The topic has gone from this node, for good or for the moment. */
+    public void endReaders(Topic topic, BrokerException reason) {
         live.forEach((subscription, reader) -> {
             if (reader.topicId == topic.id()) {
                 subscription.endLater(reason);
             }
         });
-    }
-
-    private static BrokerException topicDeleted(String topic) {
-        return BrokerException.of(
-                Reason.TOPIC_DELETED, "topic '%s' has been deleted".formatted(topic), Map.of("topic", topic));
     }
 
     /** A partition has records that its readers have not seen. */

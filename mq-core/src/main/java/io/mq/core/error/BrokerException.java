@@ -53,6 +53,11 @@ public final class BrokerException extends RuntimeException {
         return of(Reason.NOT_LEADER, text).retryAfter(ELECTION);
     }
 
+    /** What ends the readers of a topic. */
+    public static BrokerException topicDeleted(String topic) {
+        return of(Reason.TOPIC_DELETED, "topic '%s' has been deleted".formatted(topic), Map.of("topic", topic));
+    }
+
     /** The same failure, with the advice to try again after {@code delay}. */
     public BrokerException retryAfter(Duration delay) {
         return new BrokerException(reason, getMessage(), metadata, Objects.requireNonNull(delay), getCause());

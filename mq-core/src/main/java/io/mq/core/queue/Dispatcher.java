@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -119,11 +120,13 @@ final class Dispatcher {
     }
 
     private void step() {
+        Optional<Topic> present = context.state().topic(topic.id());
+        if (present.isEmpty()) {
+            // Dispatchers is about to say whether the topic was deleted or is being replaced.
+            return;
+        }
+        topic = present.get();
         try {
-            topic = context.state()
-                    .topic(topic.id())
-                    .orElseThrow(() -> BrokerException.notLeading(
-                            "topic '%s' is not on this node any more; call again".formatted(topic.name())));
             boolean mayComeSoon = serve(context.requireQueue(group));
             members.stream()
                     .filter(member -> !member.isServed && !member.idle(topic, mayComeSoon))

@@ -2,9 +2,7 @@ package io.mq.core.queue;
 
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.MemberDescription;
-import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -43,18 +41,7 @@ public final class Dispatchers {
         if (closedFor != null) {
             throw closedFor;
         }
-        if (members >= config.subscriptionsMax()) {
-            throw BrokerException.of(
-                            Reason.LIMIT_REACHED,
-                            "%d consumers of queues wait here already; end some or raise mq.limits.subscriptions-max"
-                                    .formatted(members),
-                            Map.of(
-                                    "limit",
-                                    "mq.limits.subscriptions-max",
-                                    "max",
-                                    Integer.toString(config.subscriptionsMax())))
-                    .retryAfter(Subscriptions.ROOM_RETRY);
-        }
+        config.requireRoom(members);
         Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         member.request.group(),
@@ -66,6 +53,13 @@ public final class Dispatchers {
         members++;
         whenKnown.accept(served.dispatcher);
         served.dispatcher.add(member);
+        if (context.state().topic(topic.id()).isEmpty()) {
+            // The topic went before this member was there to be told, and its next call finds out why.
+            end(
+                    topic,
+                    BrokerException.notLeading(
+                            "topic '%s' is not on this node any more; call again".formatted(topic.name())));
+        }
     }
 
     private synchronized void remove(int topicId, Member member) {
@@ -100,11 +94,8 @@ public final class Dispatchers {
         }
     }
 
-    public void topicDeleted(Topic topic) {
-        BrokerException reason = BrokerException.of(
-                Reason.TOPIC_DELETED,
-                "topic '%s' has been deleted".formatted(topic.name()),
-                Map.of("topic", topic.name()));
+    /** The topic has gone from this node. */
+    public void end(Topic topic, BrokerException reason) {
         byTopic.getOrDefault(topic.id(), Map.of())
                 .values()
                 .forEach(served -> served.dispatcher.end(member -> true, reason));

@@ -51,8 +51,8 @@ public final class QueueKeeper {
                 IntStream.range(0, topic.partitions())
                         .filter(partition -> context.host().leads(topic, partition))
                         .forEach(partition -> state.backlog(group, topic, partition)
-                                .ifPresentOrElse(
-                                        backlog -> keep(topic, backlog, brakedNow), () -> widen(group, topic)));
+                                .ifPresent(backlog -> keep(topic, backlog, brakedNow)));
+                widen(group, topic);
             }
         }
         braked = brakedNow;
@@ -67,11 +67,15 @@ public final class QueueKeeper {
                                 "schedule", partition, () -> new DueMessages(context, topic, partition).publish())));
     }
 
+    /** Only the group's home can tell a new partition from one in which the group is just beginning, or being deleted. */
     private void widen(String group, Topic topic) {
-        chores.start(
-                "start in new partitions",
-                group,
-                () -> context.host().widen(group, topic).thenApply(begun -> false));
+        if (!context.state().hasBegunEverywhere(group, topic)
+                && context.host().refusalOfStreams(group).isEmpty()) {
+            chores.start(
+                    "start in new partitions",
+                    group,
+                    () -> context.host().widen(group, topic).thenApply(begun -> false));
+        }
     }
 
     private void keep(Topic topic, Backlog backlog, Set<QueueId> brakedNow) {

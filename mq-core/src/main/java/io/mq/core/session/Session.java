@@ -306,6 +306,15 @@ public final class Session {
                 .whenComplete(this::count);
     }
 
+    public CompletableFuture<Fetched> fetchOldest(
+            String topic, int partition, int messagesMax, int bytesMax, Duration wait) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        requireRoomToConsume();
+        return broker.reader()
+                .fetchOldest(topic, partition, messagesMax, bytesMax, wait)
+                .whenComplete(this::count);
+    }
+
     public CompletableFuture<FetchedBatches> fetchBatches(
             String topic, int partition, long offset, int bytesMax, Duration wait) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);

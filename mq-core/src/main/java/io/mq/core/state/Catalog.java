@@ -29,7 +29,8 @@ public final class Catalog implements StatePart {
     public static final StateTable<Integer, Topic> TOPICS = new TopicRows();
 
     /** Apart from their topics, whose rows older versions of mq read. */
-    public static final StateTable<Integer, Lifetime> LIFETIMES = new LifetimeRows();
+    public static final StateTable<Integer, Lifetime> LIFETIMES =
+            new TopicBytesRows<>("topic_lifetime", 7, Lifetime::toBytes, Lifetime::fromBytes);
 
     private final List<StatePart> parts;
     private final Supplier<StateListener> listener;

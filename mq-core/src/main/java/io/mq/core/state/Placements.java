@@ -12,7 +12,8 @@ import java.util.Map;
  */
 public final class Placements implements StatePart {
 
-    public static final StateTable<Integer, Placement> BY_TOPIC = new PlacementRows();
+    public static final StateTable<Integer, Placement> BY_TOPIC =
+            new TopicBytesRows<>("topic_placement", 6, Placement::toBytes, Placement::fromBytes);
 
     private final FeatureLevel level;
     private final Map<Integer, Placement> unsaved = new HashMap<>();

@@ -221,4 +221,10 @@ public final class StateView {
     public List<Timetable> timetables(Topic topic, int partition) {
         return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition));
     }
+
+    /** Whether a group has an offset in each partition of a topic. */
+    public boolean hasBegunEverywhere(String group, Topic topic) {
+        return IntStream.range(0, topic.partitions())
+                .allMatch(partition -> offset(group, topic.partition(partition)).isPresent());
+    }
 }

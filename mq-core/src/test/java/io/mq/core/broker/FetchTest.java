@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.config.RetentionSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.TopicConfig;
@@ -109,6 +110,22 @@ class FetchTest {
         assertThat(refusal.reason()).isEqualTo(Reason.OFFSET_OUT_OF_RANGE);
         assertThat(refusal.metadata()).containsEntry("start", "0").containsEntry("end", "3");
         assertThat(refusal(fetch(-1, 10, 1000, Duration.ZERO)).reason()).isEqualTo(Reason.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void fetchOfTheOldestWaitsWhereRetentionHasTakenAll() throws IOException {
+        fixture.set(RetentionSettings.INTERVAL.key(), "100ms")
+                .set(RetentionSettings.RETENTION.key(), "7d")
+                .restart();
+        publish(3);
+        fixture.passTime(Duration.ofDays(8));
+        await().until(() ->
+                fixture.broker().topics().describe("t").partitions().get(0).start() == 3);
+
+        CompletableFuture<Fetched> waiting = fixture.broker().reader().fetchOldest("t", 0, 10, 1000, LONG);
+        fixture.publish("t", "m3");
+
+        assertThat(BrokerFixture.payloads(waiting.join())).containsExactly("m3");
     }
 
     @Test

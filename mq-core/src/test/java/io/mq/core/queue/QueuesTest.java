@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.SeekRequest;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +71,53 @@ class QueuesTest extends QueueFixture {
         IntStream.range(0, 12).forEach(i -> fixture.publish(TOPIC, "m" + i));
 
         assertThat(receive(100)).hasSize(12);
+    }
+
+    @Test
+    void groupBeginsInAddedPartitionsThoughNobodyAsks() {
+        receive(1);
+        fixture.broker().topics().alter(TOPIC, 6, TopicConfig.DEFAULTS).join();
+
+        await().untilAsserted(() -> assertThat(fixture.broker().groups().offsets(GROUP, TOPIC))
+                .hasSize(6)
+                .allMatch(partition -> partition.committed().isPresent()));
+    }
+
+    @Test
+    void streamHearsOfItsTopicsDeletionHoweverBusyItsDispatcherIs() {
+        for (int round = 0; round < 50; round++) {
+            CompletableFuture<BrokerException> end = new CompletableFuture<>();
+            Membership stream = queues().join(
+                            new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()),
+                            OptionalInt.empty(),
+                            idleWorker(end))
+                    .join();
+
+            var deletion = fixture.broker().topics().delete(TOPIC);
+            while (!deletion.isDone()) {
+                stream.resume();
+            }
+
+            assertThat(end.join().reason()).isEqualTo(Reason.TOPIC_DELETED);
+            fixture.create(TOPIC, 1);
+        }
+    }
+
+    private static Worker idleWorker(CompletableFuture<BrokerException> end) {
+        return new Worker() {
+            @Override
+            public int room() {
+                return 0;
+            }
+
+            @Override
+            public void take(Parcel parcel) {}
+
+            @Override
+            public void end(BrokerException reason) {
+                end.complete(reason);
+            }
+        };
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.mq.web.request;
 import io.mq.core.config.DurationText;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
 import jakarta.json.bind.annotation.JsonbProperty;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.RecordComponent;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -76,7 +76,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     /** @param rule follows the field's name in the sentence that the client reads */
     public static BrokerException invalid(String name, String rule) {
-        return BrokerException.of(Reason.INVALID_FIELD, name + " " + rule, Map.of("field", name));
+        return Bounds.invalid(name, rule);
     }
 
     public static BrokerException missing(String name) {
