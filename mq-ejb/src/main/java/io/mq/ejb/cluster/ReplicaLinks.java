@@ -6,9 +6,6 @@ import io.mq.ejb.ratis.ProposalRoute;
 import io.mq.ejb.ratis.ShardEvents;
 import io.mq.ejb.ratis.ShardReplica;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,8 +18,6 @@ import java.util.function.Supplier;
  * <p>Safe for use by any thread.
  */
 final class ReplicaLinks implements ShardEvents, ProposalRoute {
-
-    private static final Logger LOG = System.getLogger(ReplicaLinks.class.getName());
 
     private final ShardReplica replica;
     private final Supplier<Peers> peers;
@@ -69,15 +64,6 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     @Override
     public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica target) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return fetcher.get().fetch(ClusterIdentity.nodeOf(leader), target);
-                    } catch (IOException e) {
-                        LOG.log(Level.WARNING, "The checkpoint of {0} is not in place: {1}", leader, e.getMessage());
-                        throw new UncheckedIOException(e);
-                    }
-                },
-                snapshots);
+        return fetcher.get().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
     }
 }

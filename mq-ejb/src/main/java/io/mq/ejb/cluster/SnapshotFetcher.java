@@ -12,8 +12,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -45,7 +48,7 @@ final class SnapshotFetcher {
     private final AtomicLong taken = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong bytesReceived = new AtomicLong();
-    private volatile boolean isFetching;
+    private final AtomicInteger pending = new AtomicInteger();
 
     /** @param peers not asked for before something is fetched */
     SnapshotFetcher(
@@ -64,27 +67,34 @@ final class SnapshotFetcher {
     }
 
     /**
-     * Waits until it is in place.
+     * Answers up to where this node has everything once the checkpoint is in place.
      *
-     * @return up to where this node has everything then
+     * @param threads on which the fetches of all shards take turns
      */
-    LogPosition fetch(String nodeId, Replica replica) throws IOException {
-        isFetching = true;
+    CompletableFuture<LogPosition> fetch(String nodeId, Replica replica, Executor threads) {
+        // A fetch that waits for its turn counts: a log that was opened anew meanwhile would not hear of the
+        // checkpoint.
+        pending.incrementAndGet();
+        return CompletableFuture.completedFuture(nodeId)
+                .thenApplyAsync(node -> fetchCounted(node, replica), threads)
+                .whenComplete((position, failure) -> pending.decrementAndGet());
+    }
+
+    private LogPosition fetchCounted(String nodeId, Replica replica) {
         try {
             LogPosition position = fetchNow(nodeId, replica);
             taken.incrementAndGet();
             return position;
         } catch (IOException | RuntimeException e) {
             failed.incrementAndGet();
-            throw e;
-        } finally {
-            isFetching = false;
+            LOG.log(Level.WARNING, "The checkpoint of node {0} is not in place: {1}", nodeId, e.getMessage());
+            throw new CompletionException(e);
         }
     }
 
     /** Whether this node is about to replace what it has of the shard. */
     boolean isFetching() {
-        return isFetching;
+        return pending.get() > 0;
     }
 
     private LogPosition fetchNow(String nodeId, Replica replica) throws IOException {
