@@ -85,6 +85,13 @@ class ArchitectureTest {
             arrows("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
 
     @ArchTest
+    static final ArchRule searchKnowsStateAndDelivery =
+            arrows("search", "delivery", "state", "filter", "storage", "message", "error");
+
+    @ArchTest
+    static final ArchRule overviewKnowsFiguresAndNoDisk = arrows("overview", "queue", "cluster", "message", "error");
+
+    @ArchTest
     static final ArchRule clusterKnowsErrors = arrows("cluster", "error");
 
     @ArchTest

@@ -138,6 +138,12 @@ class OpenApiIT {
                         .formatted(token));
         call(200, "GET", q + "/explain?partition=0&offset=0");
         call(200, "GET", q + "/messages?state=dead&search=Hi&pageSize=5");
+        call(200, "GET", q + "/reasons?state=dead");
+        call(200, "GET", "/api/v1/dead-letters?group=q");
+        call(200, "POST", q + "/discard", JSON, "{\"cause\":\"rejected\",\"expected\":1,\"dryRun\":true}");
+        call(200, "GET", "/api/v1/overview?history=true");
+        call(200, "GET", "/api/v1/history?group=q");
+        assertThat(call(200, "GET", "/api/v1/events?count=1", "", "")).contains("event: overview", "1 dead letter");
         call(200, "GET", q + "/export?encoding=utf8");
         call(200, "PATCH", q + "/messages/0/0", JSON, "{\"payload\":\"SG8=\"}");
         call(200, "POST", q + "/free", JSON, "{\"messages\":[{\"offset\":1}]}");
@@ -201,6 +207,8 @@ class OpenApiIT {
         call(200, "GET", t + "/partitions/0/messages?offset=0&max=10&maxBytes=1000&wait=1s&encoding=utf8");
         call(416, "GET", t + "/partitions/0/messages?offset=99");
         call(200, "GET", t + "/partitions/0/messages/0");
+        call(200, "GET", t + "/messages?text=hi&max=1&truncate=1");
+        call(200, "GET", t + "/tail?last=1");
         String g = "/api/v1/groups/g";
         call(200, "PUT", g + "/offsets", JSON, "{\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"m\"}");
         call(200, "GET", g + "/offsets?topic=t");
@@ -210,6 +218,8 @@ class OpenApiIT {
         call(204, "DELETE", g);
         callQueues(t);
         call(200, "GET", "/api/v1/node");
+        assertThat(member("grpc", call(200, "GET", "/api/v1/endpoints", "", "")))
+                .matches(".+:[1-9]\\d+");
         call(200, "GET", "/api/v1/health");
         call(200, "GET", "/api/v1/cluster");
         call(409, "POST", "/api/v1/cluster/nodes/n/drain");

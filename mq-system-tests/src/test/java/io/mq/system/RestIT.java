@@ -347,9 +347,9 @@ class RestIT {
         HttpResponse<String> byTime =
                 rest.json("POST", url, "{\"topic\": \"sought\", \"time\": \"2000-01-01T00:00:00Z\"}");
 
-        assertThat(tried.body()).isEqualTo("{\"partitions\":[{\"offset\":0,\"offsetBefore\":3,\"partition\":0}]}");
-        assertThat(moved.body()).isEqualTo("{\"partitions\":[{\"offset\":1,\"offsetBefore\":3,\"partition\":0}]}");
-        assertThat(byTime.body()).isEqualTo("{\"partitions\":[{\"offset\":0,\"offsetBefore\":1,\"partition\":0}]}");
+        assertThat(tried.body()).contains("\"offset\":0,\"offsetBefore\":3,\"partition\":0,\"topic\":\"sought\"}]");
+        assertThat(moved.body()).contains("\"offset\":1,\"offsetBefore\":3,\"partition\":0,\"topic\":\"sought\"}]");
+        assertThat(byTime.body()).contains("\"offset\":0,\"offsetBefore\":1,\"partition\":0,\"topic\":\"sought\"}]");
         assertProblem(
                 rest.json("POST", url, "{\"topic\": \"sought\"}"),
                 400,

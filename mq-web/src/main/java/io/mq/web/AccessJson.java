@@ -7,10 +7,13 @@ import io.mq.core.access.Caller;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Quota;
+import io.mq.core.access.Resource;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.session.AccessAdministration.NewToken;
 import io.mq.core.session.Audit;
+import io.mq.core.session.Grant;
+import io.mq.core.session.Session;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -36,12 +39,27 @@ final class AccessJson {
     }
 
     /** @param name missing for somebody who has not signed in */
-    public record Me(String name, List<String> roles) {
+    public record Me(String name, List<String> roles, String signIn, Rights may) {
+        static Me of(Session session, Optional<String> topic, Optional<String> group) {
+            Grant grant = session.grant();
+            Caller caller = grant.caller();
+            return new Me(
+                    caller.isKnown() ? caller.name() : null,
+                    sorted(caller.roles()),
+                    Words.of(session.signIn()),
+                    new Rights(
+                            allowed(grant, Resource.Kind.CLUSTER, Optional.empty()),
+                            allowed(grant, Resource.Kind.TOPIC, topic),
+                            allowed(grant, Resource.Kind.GROUP, group)));
+        }
 
-        static Me of(Caller caller) {
-            return new Me(caller.isKnown() ? caller.name() : null, sorted(caller.roles()));
+        private static List<String> allowed(Grant grant, Resource.Kind kind, Optional<String> name) {
+            return grant.operations(kind, name).stream().map(Words::of).toList();
         }
     }
+
+    /** The operations that are allowed with the topic and group that were named, or else with some. */
+    public record Rights(List<String> cluster, List<String> topic, List<String> group) {}
 
     /** @param password missing for one who comes with a certificate or a token alone */
     public record CreateUser(@Required String name, String password, List<String> roles) {

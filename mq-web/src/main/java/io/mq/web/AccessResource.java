@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import io.mq.core.session.Audit;
 import io.mq.core.session.Session;
 import io.mq.web.AccessJson.AddRule;
 import io.mq.web.AccessJson.AlterUser;
@@ -52,8 +53,8 @@ public class AccessResource {
 
     @GET
     @Path("me")
-    public Me me() {
-        return Me.of(session.grant().caller());
+    public Me me(@QueryParam("topic") String topic, @QueryParam("group") String group) {
+        return Me.of(session, Words.given(topic), Words.given(group));
     }
 
     @GET
@@ -174,9 +175,10 @@ public class AccessResource {
     @GET
     @Path("audit")
     public CompletionStage<AuditEventList> audit(
-            @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit) {
+            @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit,
+            @QueryParam("outcome") String outcome) {
         return session.access()
-                .audit(limit)
+                .audit(limit, Words.find("outcome", outcome, Audit.Outcome.values()))
                 .thenApply(events ->
                         new AuditEventList(events.stream().map(AuditEvent::of).toList()));
     }

@@ -32,11 +32,12 @@ public class ForwardingFilter implements ContainerRequestFilter {
     /** Below it, the next part of the path is the name of a group. */
     private static final String GROUPS = "groups";
 
-    /** Below a topic: {@link PublishResource}, {@link FetchResource}, {@link QueueResource} and what is scheduled. */
-    private static final Set<String> MESSAGES = Set.of("messages", "partitions", GROUPS, "scheduled");
+    /** Below a topic: publishing, reading, searching, queues and what is scheduled. */
+    private static final Set<String> MESSAGES = Set.of("messages", "partitions", "tail", GROUPS, "scheduled");
 
-    /** What each node answers by itself: {@link NodeResource}, {@link ClusterResource}, {@link AccessResource}. */
-    private static final Set<String> OWN_PATHS = Set.of("node", "health", ClusterResource.PATH, AccessResource.PATH);
+    /** What each node answers by itself: about the node, the overview, the cluster and access. */
+    private static final Set<String> OWN_PATHS = Set.of(
+            "node", "health", "endpoints", "overview", "history", "events", ClusterResource.PATH, AccessResource.PATH);
 
     /** Those of {@link ForwardedResource}; each node refuses others by itself. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE");

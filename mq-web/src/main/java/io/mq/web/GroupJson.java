@@ -2,22 +2,29 @@ package io.mq.web;
 
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
+import io.mq.core.broker.Page;
 import io.mq.core.broker.SeekRequest;
+import io.mq.core.broker.SoughtTopic;
+import io.mq.core.broker.TopicDescription;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.overview.GroupSample;
 import io.mq.web.QueueJson.QueueTopic;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -34,7 +41,48 @@ final class GroupJson {
     }
 
     /** @param nextPageToken missing on the last page */
-    public record GroupList(List<String> groups, String nextPageToken) {}
+    public record GroupList(List<String> groups, List<GroupSummary> summaries, int total, String nextPageToken) {
+        static GroupList of(Page<GroupSample> page, int total) {
+            return new GroupList(
+                    page.items().stream().map(GroupSample::name).toList(),
+                    page.items().stream().map(GroupSummary::of).toList(),
+                    total,
+                    Words.given(page.nextToken()).orElse(null));
+        }
+    }
+
+    /** @param lagSeconds the age of the oldest message that it has not committed or settled */
+    public record GroupSummary(
+            String name,
+            String ackMode,
+            String state,
+            long members,
+            List<String> topics,
+            long lag,
+            double lagSeconds,
+            String trend,
+            double consumedPerSecond,
+            long leased,
+            long delayed,
+            long parked,
+            long dead) {
+        static GroupSummary of(GroupSample group) {
+            return new GroupSummary(
+                    group.name(),
+                    group.kind().name(),
+                    Words.of(group.state()),
+                    group.members(),
+                    group.topics(),
+                    group.lag().messages(),
+                    group.lag().seconds(),
+                    Words.of(group.trend()),
+                    OverviewJson.rounded(group.consumedPerSecond()),
+                    group.count(DeliveryState.LEASED),
+                    group.count(DeliveryState.DELAYED),
+                    group.count(DeliveryState.PARKED),
+                    group.count(DeliveryState.DEAD));
+        }
+    }
 
     public record GroupMember(
             String consumerId, String client, String topic, String joinedAt, List<Integer> partitions) {
@@ -66,9 +114,11 @@ final class GroupJson {
             long endOffset,
             long lag,
             String consumerId,
-            Long position) {
+            Long position,
+            Double lagSeconds,
+            String trend) {
 
-        static PartitionProgress of(GroupPartition partition) {
+        static PartitionProgress of(GroupPartition partition, Optional<GroupSample.Partition> sampled) {
             return new PartitionProgress(
                     partition.topic(),
                     partition.partition(),
@@ -78,11 +128,20 @@ final class GroupJson {
                     partition.end(),
                     partition.lag(),
                     partition.owner().orElse(null),
-                    orNull(partition.position()));
+                    orNull(partition.position()),
+                    sampled.map(each ->
+                                    partition.lag() == 0 ? 0 : each.now().lag().seconds())
+                            .orElse(null),
+                    sampled.map(each -> Words.of(each.trend())).orElse(null));
         }
 
-        static List<PartitionProgress> all(List<GroupPartition> partitions) {
-            return partitions.stream().map(PartitionProgress::of).toList();
+        static List<PartitionProgress> all(List<GroupPartition> partitions, List<GroupSample.Partition> sampled) {
+            Map<Map.Entry<String, Integer>, GroupSample.Partition> byPlace = new HashMap<>();
+            sampled.forEach(
+                    each -> byPlace.put(Map.entry(each.now().topic(), each.now().partition()), each));
+            return partitions.stream()
+                    .map(each -> of(each, Optional.ofNullable(byPlace.get(Map.entry(each.topic(), each.partition())))))
+                    .toList();
         }
     }
 
@@ -96,19 +155,32 @@ final class GroupJson {
             String ackMode,
             String createdAt,
             GroupConfig settings,
-            List<QueueTopic> topics) {
+            List<QueueTopic> topics,
+            String state,
+            Double lagSeconds,
+            String trend,
+            Double consumedPerSecond) {
 
-        static GroupDetails of(GroupDescription group) {
+        /** @param sampled empty where the group has just been deleted */
+        static GroupDetails of(GroupDescription group, Optional<GroupSample> sampled) {
+            Optional<GroupSummary> summary = sampled.map(GroupSummary::of);
             return new GroupDetails(
                     group.group(),
                     group.members().stream().map(GroupMember::of).toList(),
-                    PartitionProgress.all(group.partitions()),
+                    PartitionProgress.all(
+                            group.partitions(),
+                            sampled.map(GroupSample::partitions).orElse(List.of())),
                     group.lag(),
                     group.problems(),
                     group.kind().name(),
                     group.createdAt().map(Instant::toString).orElse(null),
                     GroupConfig.of(group.settings()),
-                    group.queues().stream().map(QueueTopic::of).toList());
+                    group.queues().stream().map(QueueTopic::of).toList(),
+                    summary.map(GroupSummary::state).orElse(null),
+                    summary.map(each -> group.lag() == 0 ? 0 : each.lagSeconds())
+                            .orElse(null),
+                    summary.map(GroupSummary::trend).orElse(null),
+                    summary.map(GroupSummary::consumedPerSecond).orElse(null));
         }
     }
 
@@ -167,7 +239,7 @@ final class GroupJson {
     public record GroupOffsets(List<PartitionProgress> partitions) {
 
         static GroupOffsets of(List<GroupPartition> partitions) {
-            return new GroupOffsets(PartitionProgress.all(partitions));
+            return new GroupOffsets(PartitionProgress.all(partitions, List.of()));
         }
     }
 
@@ -199,21 +271,32 @@ final class GroupJson {
     /**
      * Where a group is to go on; one of {@code to}, {@code offset} and {@code time}.
      *
+     * @param allTopics in the place of {@code topic}: all that the group reads
      * @param partition all where it is missing
      * @param offset one that is kept, or the next one to come
      * @param time ISO 8601: the first message that was taken then or later
      * @param dryRun only tell what would be done
      */
     public record SeekGroup(
-            @Required String topic, Integer partition, LogEnd to, Long offset, Instant time, Boolean dryRun) {
+            String topic, Boolean allTopics, Integer partition, LogEnd to, Long offset, Instant time, Boolean dryRun) {
 
         SeekRequest asRequest(String group) {
+            if (topic == null) {
+                throw Field.missing("topic");
+            }
             return new SeekRequest(
                     group,
                     topic,
                     partition == null ? OptionalInt.empty() : OptionalInt.of(partition),
                     position(),
                     Boolean.TRUE.equals(dryRun));
+        }
+
+        StartPosition positionInAllTopics() {
+            if (topic != null || partition != null || offset != null) {
+                throw Field.invalid("allTopics", "goes with to or time; leave out topic, partition and offset");
+            }
+            return position();
         }
 
         private StartPosition position() {
@@ -235,13 +318,23 @@ final class GroupJson {
      *
      * @param offsetBefore missing where nothing was committed
      */
-    public record SoughtPartition(int partition, Long offsetBefore, long offset) {}
+    public record SoughtPartition(String topic, int partition, Long offsetBefore, long offset, long endOffset) {
+        static SoughtPartition of(TopicDescription topic, Sought sought) {
+            long end = topic.partitions().stream()
+                    .filter(each -> each.partition() == sought.partition())
+                    .mapToLong(TopicDescription.PartitionDescription::end)
+                    .findAny()
+                    .orElse(sought.offset());
+            return new SoughtPartition(
+                    topic.topic().name(), sought.partition(), orNull(sought.before()), sought.offset(), end);
+        }
+    }
 
     public record SoughtGroup(List<SoughtPartition> partitions) {
 
-        static SoughtGroup of(List<Sought> partitions) {
-            return new SoughtGroup(partitions.stream()
-                    .map(sought -> new SoughtPartition(sought.partition(), orNull(sought.before()), sought.offset()))
+        static SoughtGroup of(List<SoughtTopic> topics) {
+            return new SoughtGroup(topics.stream()
+                    .flatMap(each -> each.partitions().stream().map(sought -> SoughtPartition.of(each.topic(), sought)))
                     .toList());
         }
     }

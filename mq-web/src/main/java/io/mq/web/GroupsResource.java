@@ -1,6 +1,10 @@
 package io.mq.web;
 
-import io.mq.core.broker.Page;
+import io.mq.core.broker.GroupDescription;
+import io.mq.core.broker.SoughtTopic;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.overview.GroupSample;
 import io.mq.core.session.Session;
 import io.mq.web.GroupJson.CommitOffset;
 import io.mq.web.GroupJson.CommittedOffset;
@@ -11,8 +15,10 @@ import io.mq.web.GroupJson.GroupOffsets;
 import io.mq.web.GroupJson.SeekGroup;
 import io.mq.web.GroupJson.SoughtGroup;
 import io.mq.web.request.Required;
+import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.DefaultValue;
@@ -26,8 +32,11 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** Consumer groups: who is in them and how far they have come. */
 @Path("groups")
@@ -35,25 +44,49 @@ import java.util.function.Function;
 @Produces(MediaType.APPLICATION_JSON)
 public class GroupsResource {
 
+    private static final Map<String, ToDoubleFunction<GroupSample>> SORTS = Map.of(
+            "members", GroupSample::members,
+            "lag", group -> (double) group.lag().messages(),
+            "lagSeconds", group -> -(double) group.lag().oldestMillis(),
+            "consumedPerSecond", GroupSample::consumedPerSecond,
+            "leased", group -> (double) group.count(DeliveryState.LEASED),
+            "delayed", group -> (double) group.count(DeliveryState.DELAYED),
+            "parked", group -> (double) group.count(DeliveryState.PARKED),
+            "dead", group -> (double) group.count(DeliveryState.DEAD));
+
     @Inject
     private Session session;
 
     @GET
     @CaughtUp
-    public GroupList list(
-            @QueryParam("prefix") @DefaultValue("") String prefix,
-            @QueryParam("pageToken") @DefaultValue("") String pageToken,
-            @QueryParam("pageSize") @DefaultValue("0") Integer pageSize) {
-        Page<String> page =
-                Page.of(session.groups(), Function.identity(), new Page.Request(prefix, pageToken, pageSize));
-        return new GroupList(page.items(), page.nextToken().isEmpty() ? null : page.nextToken());
+    public CompletionStage<GroupList> list(
+            @BeanParam ListParameters asked,
+            @QueryParam("topic") @DefaultValue("") String topic,
+            @QueryParam("state") @DefaultValue("") String state,
+            @QueryParam("ackMode") @DefaultValue("") String ackMode,
+            @QueryParam("minLag") @DefaultValue("0") @Within(min = 0) Long minLag,
+            @QueryParam("minDead") @DefaultValue("0") @Within(min = 0) Long minDead) {
+        Optional<GroupSample.State> wantedState = Words.find("state", state, GroupSample.State.values());
+        Optional<GroupRecord.Kind> kind = Words.find("ackMode", ackMode, GroupRecord.Kind.values());
+        return Answers.apart(session.watch().sample(), sample -> {
+            List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
+                    .stream()
+                            .filter(group -> asked.admits(group.name()))
+                            .filter(group -> kind.isEmpty() || group.kind() == kind.get())
+                            .filter(group -> wantedState.isEmpty() || group.state() == wantedState.get())
+                            .filter(group ->
+                                    group.lag().messages() >= minLag && group.count(DeliveryState.DEAD) >= minDead)
+                            .toList();
+            return GroupList.of(asked.page(groups, GroupSample::name, SORTS), groups.size());
+        });
     }
 
     @GET
     @CaughtUp
     @Path("{group}")
-    public GroupDetails describe(@PathParam("group") String group) {
-        return GroupDetails.of(session.describeGroup(group));
+    public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
+        GroupDescription description = session.describeGroup(group);
+        return Answers.apart(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
     }
 
     @PATCH
@@ -101,6 +134,9 @@ public class GroupsResource {
     @Path("{group}/seek")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<SoughtGroup> seek(@PathParam("group") String group, SeekGroup seek) {
-        return session.seek(seek.asRequest(group)).thenApply(SoughtGroup::of);
+        CompletionStage<List<SoughtTopic>> sought = Boolean.TRUE.equals(seek.allTopics())
+                ? session.seekAllTopics(group, seek.positionInAllTopics(), Boolean.TRUE.equals(seek.dryRun()))
+                : session.seekTopic(seek.asRequest(group)).thenApply(List::of);
+        return Answers.apart(sought, SoughtGroup::of);
     }
 }

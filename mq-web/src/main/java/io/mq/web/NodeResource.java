@@ -4,15 +4,22 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.RecoverySummary;
+import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.session.Session;
+import io.mq.core.tls.NodeTls;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /** The node itself. */
 @Path("/")
@@ -25,6 +32,12 @@ public class NodeResource {
 
     @Inject
     private Session session;
+
+    @Inject
+    private NodeTls tls;
+
+    /** @param grpc host and port; missing while the node starts */
+    public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls) {}
 
     public record Health(boolean live, boolean ready, List<String> problems) {}
 
@@ -60,6 +73,34 @@ public class NodeResource {
                 status.subscriptions(),
                 show(status.health()),
                 status.warnings());
+    }
+
+    /** For every user: a client that was given the HTTP address finds gRPC by it. */
+    @GET
+    @Path("endpoints")
+    public Endpoints endpoints(@Context HttpServletRequest request, @Context UriInfo uri) {
+        session.requireUser();
+        BrokerStatus status = broker.status();
+        String grpc = reachable(
+                        status.grpcAddresses(),
+                        request.getLocalAddr(),
+                        uri.getBaseUri().getHost())
+                .orElse(null);
+        return new Endpoints(
+                status.nodeId(), status.version(), grpc, tls.forClients().isPresent());
+    }
+
+    /** Where gRPC listens at the address that the client has reached, its name for that fits route and certificate. */
+    static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
+        return listening.stream()
+                .filter(each -> askedHost != null
+                        && (each.getAddress().isAnyLocalAddress()
+                                || each.getAddress().getHostAddress().equals(reached)))
+                .map(each -> askedHost + ":" + each.getPort())
+                .findFirst()
+                .or(() -> listening.stream()
+                        .map(each -> new HostAndPort(each.getHostString(), each.getPort()).toString())
+                        .findFirst());
     }
 
     /** For probes, which need no user, and are told no more than that. */

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 public class PublishResource {
 
     /** Query parameters that begin with this are headers of the message. */
-    private static final String HEADER_PARAMETER = "header.";
+    static final String HEADER_PARAMETER = "header.";
 
     @Inject
     private Session session;
@@ -68,7 +68,7 @@ public class PublishResource {
                 topic, message, partition, durability, deadLetter, MessageJson.due(delay, deliverAt), ttl));
     }
 
-    private static Map<String, String> headerParameters(UriInfo uri) {
+    static Map<String, String> headerParameters(UriInfo uri) {
         Map<String, String> headers = new LinkedHashMap<>();
         uri.getQueryParameters().forEach((name, values) -> {
             if (name.startsWith(HEADER_PARAMETER)) {

@@ -114,6 +114,8 @@ final class QueueJson {
     public record Redrive(
             String action,
             List<Place> messages,
+            String cause,
+            String reason,
             @Within(min = 1, max = 100_000) Integer perSecond) {
 
         RedriveRequest toRequest() {

@@ -1,6 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.RedriveRequest;
@@ -8,6 +9,8 @@ import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.QueueSession;
 import io.mq.core.session.Session;
+import io.mq.web.DeadLetterJson.Discard;
+import io.mq.web.DeadLetterJson.FailureReasonList;
 import io.mq.web.QueueJson.Changed;
 import io.mq.web.QueueJson.EditMessage;
 import io.mq.web.QueueJson.Explained;
@@ -119,6 +122,8 @@ public class QueueResource {
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state,
             @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("cause") String cause,
+            @QueryParam("reason") String reason,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
             @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
@@ -126,7 +131,12 @@ public class QueueResource {
                 .list(
                         topic,
                         group,
-                        new Listing.Request(Words.read("state", state, LISTED), search, pageSize, pageToken))
+                        new Listing.Request(
+                                Words.read("state", state, LISTED),
+                                search,
+                                DeadLetterJson.filter(cause, reason),
+                                pageSize,
+                                pageToken))
                 .thenApply(page -> QueuedMessageList.of(page, encoding));
     }
 
@@ -138,13 +148,18 @@ public class QueueResource {
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state,
             @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("cause") String cause,
+            @QueryParam("reason") String reason,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
         QueueSession queues = session.queues();
         DeliveryState wanted = Words.read("state", state, LISTED);
+        FailureFilter failure = DeadLetterJson.filter(cause, reason);
         return Response.ok(
                         new Export(
                                 token -> queues.list(
-                                        topic, group, new Listing.Request(wanted, search, Export.PAGE_SIZE, token)),
+                                        topic,
+                                        group,
+                                        new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token)),
                                 encoding),
                         Export.MEDIA_TYPE)
                 .build();
@@ -193,12 +208,47 @@ public class QueueResource {
                 .thenApply(Changed::new);
     }
 
+    @GET
+    @Path("reasons")
+    public CompletionStage<FailureReasonList> reasons(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state) {
+        return Answers.apart(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
+    }
+
+    @POST
+    @Path("discard")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> discard(
+            @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
+        return session.queues()
+                .discard(
+                        topic,
+                        group,
+                        DeadLetterJson.state(asked.state()),
+                        DeadLetterJson.filter(asked.cause(), asked.reason()),
+                        Optional.ofNullable(asked.expected()),
+                        Boolean.TRUE.equals(asked.dryRun()))
+                .thenApply(Changed::new);
+    }
+
     @POST
     @Path("redrive")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<RedriveJob> redrive(
             @PathParam("topic") String topic, @PathParam("group") String group, Redrive asked) {
-        return session.queues().redrive(topic, group, asked.toRequest()).thenApply(RedriveJob::of);
+        RedriveRequest request = asked.toRequest();
+        FailureFilter failure = DeadLetterJson.filter(asked.cause(), asked.reason());
+        if (failure.equals(FailureFilter.ANY)) {
+            return session.queues().redrive(topic, group, request).thenApply(RedriveJob::of);
+        }
+        if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
+            throw Field.invalid("reason", "and cause pick the messages of a start; leave out messages and action");
+        }
+        return session.queues()
+                .redrive(topic, group, failure, request.perSecond())
+                .thenApply(RedriveJob::of);
     }
 
     @GET

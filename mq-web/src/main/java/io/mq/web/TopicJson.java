@@ -4,11 +4,15 @@ import io.mq.core.broker.TopicDescription;
 import io.mq.core.config.DurationText;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.overview.Gauges;
+import io.mq.core.overview.Sample;
+import io.mq.core.overview.Traffic;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -87,19 +91,45 @@ final class TopicJson {
     /** What is missing stays as it is, and so do the partitions where they are 0. */
     public record AlterTopic(@Within(min = 0) Integer partitions, TopicSettings config) {}
 
-    public record TopicSummary(String name, int partitions, long messages, long bytes) {
+    /** @param groups that read it; {@code lag} and {@code dead} are their sums */
+    public record TopicSummary(
+            String name,
+            int partitions,
+            long messages,
+            long bytes,
+            long scheduled,
+            double publishedPerSecond,
+            double deliveredPerSecond,
+            int groups,
+            long lag,
+            long dead) {
+        static List<TopicSummary> all(List<Gauges.TopicReading> topics, Sample sample) {
+            Map<String, Sample.Readers> readers = sample.readers();
+            return topics.stream()
+                    .map(each -> of(
+                            each,
+                            sample.rateOf(each.topic()),
+                            readers.getOrDefault(each.topic().name(), Sample.Readers.NONE)))
+                    .toList();
+        }
 
-        static TopicSummary of(TopicDescription description) {
+        private static TopicSummary of(Gauges.TopicReading reading, Traffic rate, Sample.Readers readers) {
             return new TopicSummary(
-                    description.topic().name(),
-                    description.topic().partitions(),
-                    description.messages(),
-                    description.bytes());
+                    reading.topic().name(),
+                    reading.topic().partitions(),
+                    reading.messages(),
+                    reading.bytes(),
+                    reading.scheduled(),
+                    OverviewJson.rounded(rate.published()),
+                    OverviewJson.rounded(rate.delivered()),
+                    readers.groups(),
+                    readers.lag(),
+                    readers.dead());
         }
     }
 
     /** @param nextPageToken missing on the last page */
-    public record TopicList(List<TopicSummary> topics, String nextPageToken) {}
+    public record TopicList(List<TopicSummary> topics, int total, String nextPageToken) {}
 
     /**
      * One partition.
@@ -117,9 +147,14 @@ final class TopicJson {
             List<TopicPartition> partitions,
             long messages,
             long bytes,
-            long scheduled) {
-
+            long scheduled,
+            Double publishedPerSecond,
+            Double deliveredPerSecond) {
         static TopicDetails of(TopicDescription description) {
+            return of(description, Optional.empty());
+        }
+
+        static TopicDetails of(TopicDescription description, Optional<Traffic> rate) {
             return new TopicDetails(
                     description.topic().name(),
                     description.topic().id(),
@@ -130,7 +165,9 @@ final class TopicJson {
                             .toList(),
                     description.messages(),
                     description.bytes(),
-                    description.scheduled());
+                    description.scheduled(),
+                    rate.map(Traffic::published).map(OverviewJson::rounded).orElse(null),
+                    rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null));
         }
     }
 }

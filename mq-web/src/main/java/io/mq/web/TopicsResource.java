@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.broker.Page;
 import io.mq.core.broker.TopicDescription;
+import io.mq.core.overview.Gauges;
 import io.mq.core.session.Session;
 import io.mq.web.TopicJson.AlterTopic;
 import io.mq.web.TopicJson.CreateTopic;
@@ -11,27 +12,41 @@ import io.mq.web.TopicJson.TopicSettings;
 import io.mq.web.TopicJson.TopicSummary;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
-import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToDoubleFunction;
 
 /** Topics. */
 @Path("topics")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
 public class TopicsResource {
+
+    private static final Map<String, ToDoubleFunction<TopicSummary>> SORTS = Map.of(
+            "partitions", TopicSummary::partitions,
+            "messages", TopicSummary::messages,
+            "bytes", TopicSummary::bytes,
+            "scheduled", TopicSummary::scheduled,
+            "publishedPerSecond", TopicSummary::publishedPerSecond,
+            "deliveredPerSecond", TopicSummary::deliveredPerSecond,
+            "groups", TopicSummary::groups,
+            "lag", TopicSummary::lag,
+            "dead", TopicSummary::dead);
 
     @Inject
     private Session session;
@@ -54,24 +69,26 @@ public class TopicsResource {
 
     @GET
     @CaughtUp
-    public TopicList list(
-            @QueryParam("prefix") @DefaultValue("") String prefix,
-            @QueryParam("pageToken") @DefaultValue("") String pageToken,
-            @QueryParam("pageSize") @DefaultValue("0") Integer pageSize) {
-        Page<TopicDescription> page = Page.of(
-                session.topics(),
-                description -> description.topic().name(),
-                new Page.Request(prefix, pageToken, pageSize));
-        return new TopicList(
-                page.items().stream().map(TopicSummary::of).toList(),
-                page.nextToken().isEmpty() ? null : page.nextToken());
+    public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
+        List<Gauges.TopicReading> topics = session.topics().stream()
+                .filter(each -> asked.admits(each.topic().name()))
+                .map(TopicDescription::reading)
+                .toList();
+        return Answers.apart(session.watch().sample(), sample -> {
+            Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
+            return new TopicList(
+                    page.items(), topics.size(), Words.given(page.nextToken()).orElse(null));
+        });
     }
 
     @GET
     @CaughtUp
     @Path("{topic}")
-    public TopicDetails describe(@PathParam("topic") String topic) {
-        return TopicDetails.of(session.describeTopic(topic));
+    public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
+        TopicDescription description = session.describeTopic(topic);
+        return Answers.apart(
+                session.watch().sample(),
+                sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
     }
 
     @PATCH

@@ -19,6 +19,7 @@ tags:
   - name: messages
   - name: groups
   - name: queues
+  - name: overview
   - name: node
   - name: cluster
   - name: access
@@ -28,11 +29,17 @@ paths:
     get:
       operationId: listTopics
       tags: [topics]
-      summary: List topics in the order of names
+      summary: List topics with their figures
       parameters:
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/pageSize'
         - $ref: '#/components/parameters/pageToken'
+        - $ref: '#/components/parameters/partOfName'
+        - $ref: '#/components/parameters/order'
+        - name: sort
+          in: query
+          description: "By name where it is missing"
+          schema: { type: string, enum: [name, partitions, messages, bytes, scheduled, publishedPerSecond, deliveredPerSecond, groups, lag, dead] }
       responses:
         '200':
           description: One page
@@ -147,6 +154,54 @@ paths:
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/messages:
+    get:
+      operationId: searchMessages
+      tags: [messages]
+      summary: "Search all partitions, without consuming"
+      description: |
+        A request reads 64 MiB or for 2 s, so an answer may be empty and have a cursor to go on with.
+        `header.<name>=<value>`, which this document cannot declare, asks for a header; with an empty value, for any.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/onlyPartition'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/text'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/foundMax'
+        - $ref: '#/components/parameters/truncate'
+        - $ref: '#/components/parameters/encoding'
+        - name: order
+          in: query
+          description: "Which come first"
+          schema: { type: string, enum: [newest, oldest], default: newest }
+        - name: since
+          in: query
+          description: "Only messages of this time or later"
+          schema: { type: string, format: date-time }
+        - name: until
+          in: query
+          description: "Only messages of this time or earlier"
+          schema: { type: string, format: date-time }
+        - name: fromOffset
+          in: query
+          description: "The lowest offset in each partition"
+          schema: { type: integer, format: int64, minimum: 0 }
+        - name: toOffset
+          in: query
+          description: "The highest offset in each partition"
+          schema: { type: integer, format: int64, minimum: 0 }
+      responses:
+        '200':
+          description: "What this request has found"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/FoundMessages' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
     post:
       operationId: publish
       tags: [messages]
@@ -387,6 +442,8 @@ paths:
           in: query
           description: "Messages at the most; 0 means 100"
           schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 100 }
+        - $ref: '#/components/parameters/cause'
+        - $ref: '#/components/parameters/reason'
       responses:
         '200':
           description: "One page, by partition and offset"
@@ -410,6 +467,8 @@ paths:
         - $ref: '#/components/parameters/state'
         - $ref: '#/components/parameters/search'
         - $ref: '#/components/parameters/encoding'
+        - $ref: '#/components/parameters/cause'
+        - $ref: '#/components/parameters/reason'
       responses:
         '200':
           description: "A QueuedMessage in each line; where it breaks off, the last line has a Problem under error"
@@ -502,6 +561,55 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/reasons:
+    get:
+      operationId: listFailureReasons
+      tags: [queues]
+      summary: "Count dead or parked messages by why they have failed"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - name: state
+          in: query
+          description: "Of the messages"
+          schema: { type: string, enum: [dead, parked], default: dead }
+      responses:
+        '200':
+          description: "The 100 most frequent"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/FailureReasonList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/discard:
+    post:
+      operationId: discardMessages
+      tags: [queues]
+      summary: "Give up all dead or parked messages, or those that have failed in one way"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Discard' }
+      responses:
+        '200':
+          description: "How many were, or would be"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Changed' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/groups/{group}/redrive:
     get:
       operationId: showRedrive
@@ -547,6 +655,43 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/tail:
+    get:
+      operationId: tailMessages
+      tags: [messages]
+      summary: "Wait for new messages in all partitions"
+      description: |
+        Without a cursor it begins at the topic's end.
+        `header.<name>=<value>`, which this document cannot declare, asks for a header; with an empty value, for any.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/onlyPartition'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/text'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/foundMax'
+        - $ref: '#/components/parameters/truncate'
+        - $ref: '#/components/parameters/encoding'
+        - name: last
+          in: query
+          description: "Without a cursor, answer at once with so many of the newest"
+          schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }
+        - name: wait
+          in: query
+          description: "For the first message, up to 30s"
+          schema: { type: string, default: 0s }
+      responses:
+        '200':
+          description: "Messages, the oldest first, and always a cursor"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/FoundMessages' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/groups:
     get:
       operationId: listGroups
@@ -556,6 +701,32 @@ paths:
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/pageSize'
         - $ref: '#/components/parameters/pageToken'
+        - $ref: '#/components/parameters/partOfName'
+        - $ref: '#/components/parameters/order'
+        - name: sort
+          in: query
+          description: "By name where it is missing"
+          schema: { type: string, enum: [name, members, lag, lagSeconds, consumedPerSecond, leased, delayed, parked, dead] }
+        - name: topic
+          in: query
+          description: "Only groups that read this topic, with their figures of it alone"
+          schema: { type: string }
+        - name: state
+          in: query
+          description: "Only groups in this state"
+          schema: { $ref: '#/components/schemas/GroupState' }
+        - name: ackMode
+          in: query
+          description: "Only groups of this kind"
+          schema: { type: string, enum: [LOG, QUEUE] }
+        - name: minLag
+          in: query
+          description: "Only groups with at least this lag"
+          schema: { type: integer, format: int64, minimum: 0, default: 0 }
+        - name: minDead
+          in: query
+          description: "Only groups with at least so many dead messages"
+          schema: { type: integer, format: int64, minimum: 0, default: 0 }
       responses:
         '200':
           description: One page
@@ -697,7 +868,7 @@ paths:
     post:
       operationId: seek
       tags: [groups]
-      summary: "Move a group to other offsets of a topic, forward or back"
+      summary: "Move a group to other offsets of a topic or of all its topics, forward or back"
       parameters:
         - $ref: '#/components/parameters/group'
       requestBody:
@@ -718,6 +889,105 @@ paths:
         '429': { $ref: '#/components/responses/Busy' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/dead-letters:
+    get:
+      operationId: listDeadLetterQueues
+      tags: [queues]
+      summary: "List the queues that have dead or parked messages"
+      parameters:
+        - $ref: '#/components/parameters/pageSize'
+        - $ref: '#/components/parameters/pageToken'
+        - name: topic
+          in: query
+          description: "Only those of this topic"
+          schema: { type: string }
+        - name: group
+          in: query
+          description: "Only those of this group"
+          schema: { type: string }
+      responses:
+        '200':
+          description: "One page, those with the most first"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DeadLetterQueueList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/overview:
+    get:
+      operationId: overview
+      tags: [overview]
+      summary: "Tell whether all is well, and what needs attention"
+      parameters:
+        - name: history
+          in: query
+          description: "With the rates of the last hour"
+          schema: { type: boolean, default: false }
+      responses:
+        '200':
+          description: "Of all that the caller may see"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Overview' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/history:
+    get:
+      operationId: history
+      tags: [overview]
+      summary: "Tell the figures of the last hour"
+      parameters:
+        - name: topic
+          in: query
+          description: "Of this topic, rather than of all"
+          schema: { type: string }
+        - name: group
+          in: query
+          description: "Of this group instead"
+          schema: { type: string }
+      responses:
+        '200':
+          description: "Columns of equal length, the oldest value first"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/History' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/events:
+    get:
+      operationId: events
+      tags: [overview]
+      summary: "Send the overview every 2 s"
+      parameters:
+        - name: count
+          in: query
+          description: "End after so many events"
+          schema: { type: integer, format: int64, minimum: 1 }
+      responses:
+        '200':
+          description: "Events named overview; one named problem ends the stream"
+          content:
+            text/event-stream:
+              schema: { type: string }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '429': { $ref: '#/components/responses/Busy' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/endpoints:
+    get:
+      operationId: endpoints
+      tags: [node]
+      summary: "Tell where this node serves gRPC"
+      responses:
+        '200':
+          description: "Its address"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Endpoints' }
+        '401': { $ref: '#/components/responses/SignIn' }
         default: { $ref: '#/components/responses/Problem' }
   /api/v1/node:
     get:
@@ -864,7 +1134,16 @@ paths:
     get:
       operationId: describeCaller
       tags: [access]
-      summary: Tell who is asking
+      summary: Tell who is asking and what they may do
+      parameters:
+        - name: topic
+          in: query
+          description: "Tell what is allowed with this topic, rather than with some"
+          schema: { type: string }
+        - name: group
+          in: query
+          description: "The same for a group"
+          schema: { type: string }
       responses:
         '200':
           description: Name and roles
@@ -1140,6 +1419,10 @@ paths:
       summary: List the last changes, refusals and failed sign-ins in this node's audit
       parameters:
         - { name: limit, in: query, schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }, description: How many at most; 0 for 100 }
+        - name: outcome
+          in: query
+          description: "Only these, among the last 10,000 events"
+          schema: { type: string, enum: [done, refused, failed] }
       responses:
         '200':
           description: The events, the oldest first
@@ -1226,6 +1509,61 @@ components:
       required: true
       description: That of the topic
       schema: { type: string }
+    partOfName:
+      name: search
+      in: query
+      description: "Only names with this text, in any case"
+      schema: { type: string }
+    order:
+      name: order
+      in: query
+      description: "Where it is missing, asc for names and desc for figures"
+      schema: { type: string, enum: [asc, desc] }
+    cause:
+      name: cause
+      in: query
+      description: "Only those that have failed so"
+      schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired] }
+    reason:
+      name: reason
+      in: query
+      description: "Only those with exactly this reason; empty for those without one"
+      schema: { type: string }
+    onlyPartition:
+      name: partition
+      in: query
+      description: "All where it is missing"
+      schema: { type: integer, format: int32 }
+    key:
+      name: key
+      in: query
+      description: "Only messages with exactly this key"
+      schema: { type: string }
+    text:
+      name: text
+      in: query
+      description: "Only messages with this text in payload, key or a header, in any case"
+      schema: { type: string }
+    filter:
+      name: filter
+      in: query
+      description: "Only messages of which this selector is true"
+      schema: { type: string }
+    cursor:
+      name: cursor
+      in: query
+      description: "That of the answer before"
+      schema: { type: string }
+    foundMax:
+      name: max
+      in: query
+      description: "Messages at the most"
+      schema: { type: integer, format: int32, minimum: 1, maximum: 1000, default: 50 }
+    truncate:
+      name: truncate
+      in: query
+      description: "Cuts the answer's payloads to so many bytes"
+      schema: { type: integer, format: int32, minimum: 0, maximum: 2147483647 }
     prefix:
       name: prefix
       in: query
@@ -1369,12 +1707,19 @@ components:
         partitions: { type: integer, format: int32 }
         messages: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
+        scheduled: { type: integer, format: int64 }
+        publishedPerSecond: { type: number, format: double }
+        deliveredPerSecond: { type: number, format: double }
+        groups: { type: integer, format: int32, description: "That read it" }
+        lag: { type: integer, format: int64, description: "Of all its groups" }
+        dead: { type: integer, format: int64, description: "In all its groups" }
     TopicList:
       type: object
       required: [topics]
       properties:
         topics: { type: array, items: { $ref: '#/components/schemas/TopicSummary' } }
         nextPageToken: { type: string, description: Missing on the last page }
+        total: { type: integer, format: int32, description: "On all pages" }
     TopicPartition:
       type: object
       required: [partition, startOffset, endOffset, bytes]
@@ -1395,6 +1740,8 @@ components:
         messages: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
         scheduled: { type: integer, format: int64, description: "Messages that are not due yet" }
+        publishedPerSecond: { type: number, format: double }
+        deliveredPerSecond: { type: number, format: double }
     RetiredKey:
       type: object
       required: [name, line]
@@ -1459,6 +1806,8 @@ components:
       properties:
         groups: { type: array, items: { type: string } }
         nextPageToken: { type: string }
+        summaries: { type: array, items: { $ref: '#/components/schemas/GroupSummary' }, description: "In the order of groups" }
+        total: { type: integer, format: int32, description: "On all pages" }
     GroupMember:
       type: object
       required: [consumerId, client, topic, joinedAt, partitions]
@@ -1481,6 +1830,8 @@ components:
         lag: { type: integer, format: int64 }
         consumerId: { type: string, description: The member that reads it }
         position: { type: integer, format: int64, description: The next offset that this member will be sent }
+        lagSeconds: { type: number, format: double, description: "The age of the oldest message that is not committed or settled" }
+        trend: { $ref: '#/components/schemas/Trend' }
     GroupDetails:
       type: object
       required: [group, members, partitions, lag, problems, ackMode]
@@ -1494,6 +1845,10 @@ components:
         createdAt: { type: string, format: date-time, description: When its first member came; missing where it has nothing but offsets }
         settings: { $ref: '#/components/schemas/GroupConfig' }
         topics: { type: array, items: { $ref: '#/components/schemas/QueueTopic' }, description: "Of a queue group, one for each of its topics" }
+        state: { $ref: '#/components/schemas/GroupState' }
+        lagSeconds: { type: number, format: double, description: "The age of the oldest message that is not committed or settled" }
+        trend: { $ref: '#/components/schemas/Trend' }
+        consumedPerSecond: { type: number, format: double }
     GroupConfig:
       type: object
       additionalProperties: false
@@ -1654,6 +2009,8 @@ components:
         action: { type: string, enum: [start, stop, resume, cancel, show], description: "start where it is missing" }
         messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Of start, 1 to 1000; all that are dead or parked now where it is missing" }
         perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Of start, for each partition; 1000 where it is missing" }
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only dead messages that have failed so" }
+        reason: { type: string, description: "Only dead messages with exactly this reason; empty for those without one" }
     RedriveJob:
       type: object
       required: [state, redriven, remaining]
@@ -1682,8 +2039,7 @@ components:
         committedOffset: { type: integer, format: int64 }
     SeekGroup:
       type: object
-      description: "Where a group is to go on; one of to, offset and time"
-      required: [topic]
+      description: "Where a group is to go on; topic or allTopics, and one of to, offset and time"
       additionalProperties: false
       properties:
         topic: { type: string }
@@ -1692,6 +2048,7 @@ components:
         offset: { type: integer, format: int64, description: "One that is kept, or the next one to come" }
         time: { type: string, format: date-time, description: The first message that was taken then or later }
         dryRun: { type: boolean, description: Only tell what would be done }
+        allTopics: { type: boolean, description: "In the place of topic, all that the group reads; with to or time" }
     SoughtPartition:
       type: object
       required: [partition, offset]
@@ -1699,6 +2056,8 @@ components:
         partition: { type: integer, format: int32 }
         offsetBefore: { type: integer, format: int64, description: Missing where nothing was committed }
         offset: { type: integer, format: int64 }
+        topic: { type: string }
+        endOffset: { type: integer, format: int64, description: "The offset that the next message gets" }
     SoughtGroup:
       type: object
       required: [partitions]
@@ -1785,6 +2144,8 @@ components:
       properties:
         name: { type: string, description: Missing for somebody who has not signed in }
         roles: { type: array, items: { type: string } }
+        signIn: { type: string, enum: ['off', optional, required] }
+        may: { $ref: '#/components/schemas/Rights' }
     CreateUser:
       type: object
       required: [name]
@@ -1921,3 +2282,166 @@ components:
         deliveredBytes: { type: integer, format: int64 }
         deliveredPerSecond: { type: number, format: double }
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
+    GroupState: { type: string, enum: [stuck, active, waiting, idle] }
+    Trend: { type: string, enum: [rising, steady, falling], description: Of the lag in messages over the last minute }
+    GroupSummary:
+      type: object
+      required: [name, ackMode, state, members, topics, lag, lagSeconds, trend, consumedPerSecond, leased, delayed, parked, dead]
+      properties:
+        name: { type: string }
+        ackMode: { type: string, enum: [LOG, QUEUE] }
+        state: { $ref: '#/components/schemas/GroupState' }
+        members: { type: integer, format: int64 }
+        topics: { type: array, items: { type: string } }
+        lag: { type: integer, format: int64 }
+        lagSeconds: { type: number, format: double, description: "The age of the oldest message that is not committed or settled" }
+        trend: { $ref: '#/components/schemas/Trend' }
+        consumedPerSecond: { type: number, format: double }
+        leased: { type: integer, format: int64 }
+        delayed: { type: integer, format: int64 }
+        parked: { type: integer, format: int64 }
+        dead: { type: integer, format: int64 }
+    Rights:
+      type: object
+      required: [cluster, topic, group]
+      properties:
+        cluster: { type: array, items: { $ref: '#/components/schemas/Operation' } }
+        topic: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "With the topic that was named, or else with some" }
+        group: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "With the group that was named, or else with some" }
+    Endpoints:
+      type: object
+      required: [nodeId, version, grpcTls]
+      properties:
+        nodeId: { type: string }
+        version: { type: string }
+        grpc: { type: string, description: "Host and port; missing while the node starts" }
+        grpcTls: { type: boolean }
+    FoundMessage:
+      type: object
+      required: [partition, offset, messageId, timestamp, payload, headers, payloadBytes, truncated]
+      properties:
+        partition: { type: integer, format: int32 }
+        offset: { type: integer, format: int64 }
+        messageId: { type: string }
+        timestamp: { type: string, format: date-time }
+        key: { type: string }
+        payload: { type: string }
+        headers: { type: object, additionalProperties: { type: string } }
+        payloadBytes: { type: integer, format: int32, description: "Of the whole payload" }
+        truncated: { type: boolean }
+    FoundMessages:
+      type: object
+      required: [messages, scanned, remaining]
+      properties:
+        messages: { type: array, items: { $ref: '#/components/schemas/FoundMessage' } }
+        scanned: { type: integer, format: int64, description: "Messages that this request has looked at" }
+        remaining: { type: integer, format: int64, description: "Messages that have yet to be looked at" }
+        cursor: { type: string, description: "Missing at the end of a search" }
+    FailureReason:
+      type: object
+      required: [reason, count, firstAt, lastAt]
+      properties:
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Missing where the consumer has parked them" }
+        reason: { type: string }
+        count: { type: integer, format: int64 }
+        firstAt: { type: string, format: date-time }
+        lastAt: { type: string, format: date-time }
+    FailureReasonList:
+      type: object
+      required: [reasons, total, other]
+      properties:
+        reasons: { type: array, items: { $ref: '#/components/schemas/FailureReason' } }
+        total: { type: integer, format: int64 }
+        other: { type: integer, format: int64, description: "Messages that are in no row" }
+    Discard:
+      type: object
+      additionalProperties: false
+      properties:
+        state: { type: string, enum: [dead, parked], description: "dead where it is missing" }
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only messages that have failed so" }
+        reason: { type: string, description: "Only messages with exactly this reason; empty for those without one" }
+        expected: { type: integer, format: int32, minimum: 0, description: "How many must match, or nothing is done" }
+        dryRun: { type: boolean, description: "Only count them" }
+    DeadLetterQueue:
+      type: object
+      required: [topic, group, dead, parked, redrive]
+      properties:
+        topic: { type: string }
+        group: { type: string }
+        dead: { type: integer, format: int64 }
+        parked: { type: integer, format: int64 }
+        redrive: { $ref: '#/components/schemas/RedriveJob' }
+    DeadLetterQueueList:
+      type: object
+      required: [queues, total]
+      properties:
+        queues: { type: array, items: { $ref: '#/components/schemas/DeadLetterQueue' } }
+        total: { type: integer, format: int32, description: "On all pages" }
+        nextPageToken: { type: string }
+    Overview:
+      type: object
+      required: [time, nodeId, version, health, totals, attention, attentionTotal, nodes, busiestTopics, slowestGroups]
+      properties:
+        time: { type: string, format: date-time, description: "Of the figures" }
+        nodeId: { type: string }
+        version: { type: string }
+        health: { $ref: '#/components/schemas/OverallHealth' }
+        totals: { $ref: '#/components/schemas/Totals' }
+        attention: { type: array, items: { $ref: '#/components/schemas/AttentionItem' }, description: "The worst 20" }
+        attentionTotal: { type: integer, format: int32 }
+        nodes: { type: array, items: { $ref: '#/components/schemas/NodeSummary' }, description: "Empty without the right to describe the cluster" }
+        busiestTopics: { type: array, items: { $ref: '#/components/schemas/TopicSummary' } }
+        slowestGroups: { type: array, items: { $ref: '#/components/schemas/GroupSummary' } }
+        history: { $ref: '#/components/schemas/History' }
+    OverallHealth:
+      type: object
+      required: [state, text]
+      properties:
+        state: { type: string, enum: [ok, warning, critical] }
+        text: { type: string }
+    Totals:
+      type: object
+      required: [topics, partitions, messages, bytes, scheduled, groups, members, lag, delayed, parked, dead, publishedPerSecond, deliveredPerSecond]
+      properties:
+        topics: { type: integer, format: int32 }
+        partitions: { type: integer, format: int64 }
+        messages: { type: integer, format: int64 }
+        bytes: { type: integer, format: int64 }
+        scheduled: { type: integer, format: int64 }
+        groups: { type: integer, format: int32 }
+        members: { type: integer, format: int64 }
+        lag: { type: integer, format: int64 }
+        delayed: { type: integer, format: int64 }
+        parked: { type: integer, format: int64 }
+        dead: { type: integer, format: int64 }
+        publishedPerSecond: { type: number, format: double }
+        deliveredPerSecond: { type: number, format: double }
+    AttentionItem:
+      type: object
+      required: [severity, kind, text]
+      properties:
+        severity: { type: string, enum: [critical, warning, info] }
+        kind: { type: string, enum: [no_leader, node_silent, node_problem, group_problem, dead_letters, lag] }
+        text: { type: string }
+        node: { type: string }
+        topic: { type: string }
+        group: { type: string }
+    NodeSummary:
+      type: object
+      required: [nodeId, silent]
+      properties:
+        nodeId: { type: string }
+        silent: { type: boolean }
+        usableDiskBytes: { type: integer, format: int64 }
+    History:
+      type: object
+      required: [since, stepSeconds, times]
+      properties:
+        since: { type: string, format: date-time, description: "The node's start" }
+        stepSeconds: { type: integer, format: int64 }
+        times: { type: array, items: { type: integer, format: int64 }, description: "Seconds since 1970" }
+        publishedPerSecond: { type: array, items: { type: number, format: double }, description: "Of topics" }
+        deliveredPerSecond: { type: array, items: { type: number, format: double }, description: "Of topics" }
+        lag: { type: array, items: { type: number, format: double }, description: "Of a group" }
+        lagSeconds: { type: array, items: { type: number, format: double }, description: "Of a group" }
+        consumedPerSecond: { type: array, items: { type: number, format: double }, description: "Of a group" }

@@ -44,6 +44,11 @@ class AccessTest {
     private static final Set<String> FOR_EVERY_USER = Set.of(
             "GET /api/v1/topics",
             "GET /api/v1/groups",
+            "GET /api/v1/overview",
+            "GET /api/v1/history",
+            "GET /api/v1/events",
+            "GET /api/v1/endpoints",
+            "GET /api/v1/dead-letters",
             "GET /api/v1/access/me",
             "GET /api/v1/access/tokens",
             "GET /api/v1/access/why");
@@ -64,6 +69,7 @@ class AccessTest {
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/free", "{'messages': [{'offset': 0}]}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/skip", "{'messages': [{'offset': 0}]}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/redrive", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/discard", "{}"),
             Map.entry("PATCH /api/v1/topics/{topic}/groups/{group}/messages/{partition}/{offset}", "{'payload': ''}"),
             Map.entry("PUT /api/v1/cluster/shards/{shard}/leader", "{'nodeId': 'x'}"),
             Map.entry("POST /api/v1/access/users", "{'name': 'new'}"),
@@ -161,6 +167,8 @@ class AccessTest {
             path += "?role=r";
         } else if (path.endsWith("/explain")) {
             path += "?offset=0";
+        } else if (path.endsWith("/events")) {
+            path += "?count=1";
         } else if (path.endsWith("/why")) {
             path += "?operation=publish&resource=topic:orders";
         }

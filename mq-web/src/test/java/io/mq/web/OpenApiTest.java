@@ -2,6 +2,7 @@ package io.mq.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.web.request.Declarations;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Application;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
@@ -114,8 +116,7 @@ class OpenApiTest {
     void hasTheParametersOfEachOperationWithTheirDefaultsAndBounds() {
         operations().forEach((operation, methods) -> {
             List<String> declared = methods.stream()
-                    .flatMap(method -> Arrays.stream(method.getParameters()))
-                    .filter(parameter -> parameter.isAnnotationPresent(QueryParam.class))
+                    .flatMap(Declarations::queryParameters)
                     .map(OpenApiTest::shown)
                     .toList();
             Object parameters = at(documented(operation), "parameters");
@@ -130,15 +131,17 @@ class OpenApiTest {
         });
     }
 
-    private static String shown(Parameter parameter) {
-        Within within = parameter.getType() == java.time.Duration.class ? null : parameter.getAnnotation(Within.class);
+    private static String shown(AnnotatedElement parameter) {
+        Within within = parameter instanceof Parameter own && own.getType() == java.time.Duration.class
+                ? null
+                : parameter.getAnnotation(Within.class);
         DefaultValue whereMissing = parameter.getAnnotation(DefaultValue.class);
         return shown(
                 parameter.getAnnotation(QueryParam.class).value(),
                 parameter.isAnnotationPresent(Required.class),
                 whereMissing == null || whereMissing.value().isEmpty() ? null : whereMissing.value(),
                 within == null ? null : within.min(),
-                within == null ? null : within.max());
+                within == null || within.max() == Long.MAX_VALUE ? null : within.max());
     }
 
     private static String shown(Object parameter) {

@@ -112,9 +112,11 @@ public abstract class RequestsContract {
 
     /** Everything that a request may change. */
     private String state() throws IOException {
-        return send(get("/api/v1/topics", 200)).body()
+        String state = send(get("/api/v1/topics", 200)).body()
                 + send(get(TOPIC, 200)).body()
                 + send(get("/api/v1/groups/g", 200)).body();
+        // These change with time alone.
+        return state.replaceAll("\"(\\w+PerSecond|lagSeconds|trend|state)\":[^,}]*", "");
     }
 
     private Stream<DynamicTest> tests(Row... rows) {

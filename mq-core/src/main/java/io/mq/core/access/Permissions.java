@@ -4,6 +4,7 @@ import io.mq.core.access.Resource.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What one caller may do: the rules that are about them, ready to be asked for each message. Immutable. */
 public final class Permissions {
@@ -51,6 +52,16 @@ public final class Permissions {
             }
         }
         return false;
+    }
+
+    /**
+     * Names among which one is allowed if any is. That of a prefix ends with a star, which no narrower rule can name.
+     */
+    public List<String> examples(Kind kind) {
+        return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())
+                .filter(permission -> permission.kind() == kind)
+                .map(permission -> permission.pattern() + (permission.isPrefix() ? "*" : ""))
+                .toList();
     }
 
     public Decision decide(Operation operation, Resource resource) {

@@ -5,7 +5,9 @@ import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
+import io.mq.core.overview.Sampler;
 import io.mq.core.queue.Queues;
+import io.mq.core.search.Searches;
 import io.mq.core.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,6 +35,8 @@ public final class Broker implements Closeable {
     private final Publisher publisher;
     private final BatchPublisher batchPublisher;
     private final Reader reader;
+    private final Searches searches;
+    private final Sampler sampler;
     private final Groups groups;
     private final Consumers consumers;
     private final Queues queues;
@@ -53,6 +57,8 @@ public final class Broker implements Closeable {
             Publisher publisher,
             BatchPublisher batchPublisher,
             Reader reader,
+            Searches searches,
+            Sampler sampler,
             Groups groups,
             Consumers consumers,
             Queues queues,
@@ -69,6 +75,8 @@ public final class Broker implements Closeable {
         this.publisher = publisher;
         this.batchPublisher = batchPublisher;
         this.reader = reader;
+        this.searches = searches;
+        this.sampler = sampler;
         this.groups = groups;
         this.consumers = consumers;
         this.queues = queues;
@@ -114,6 +122,14 @@ public final class Broker implements Closeable {
 
     public Reader reader() {
         return reader;
+    }
+
+    public Searches searches() {
+        return searches;
+    }
+
+    public Sampler sampler() {
+        return sampler;
     }
 
     public Groups groups() {
@@ -212,6 +228,7 @@ public final class Broker implements Closeable {
         status.closing();
         seat.ifPresent(ClusterSeat::drain);
         reader.drain();
+        searches.drain();
         consumers.drain();
         queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
     }

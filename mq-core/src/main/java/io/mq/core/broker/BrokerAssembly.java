@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
@@ -9,8 +10,12 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.overview.Gauges;
+import io.mq.core.overview.Sampler;
+import io.mq.core.overview.Timeline;
 import io.mq.core.queue.Queues;
 import io.mq.core.seal.Keyring;
+import io.mq.core.search.Searches;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.DataDirectory;
@@ -259,7 +264,10 @@ final class BrokerAssembly {
         upkeep.startOn(threads.upkeep());
         BrokerStatus status = new BrokerStatus(
                 config, directory, shards, subscriptions, queues, diskSpace, figures, damage, scrubber, seals, seat);
-        seat.ifPresent(taken -> taken.serving(status));
+        ClusterOperations cluster = seat.map(ClusterSeat::operations)
+                .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
+        BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, seat, platform.clock());
+        seat.ifPresent(taken -> taken.serving(status, gauges::report));
         return new Broker(
                 directory,
                 shards,
@@ -268,6 +276,8 @@ final class BrokerAssembly {
                 publisher,
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),
                 new Reader(shards, delivery),
+                new Searches(shards.state(), delivery, shards::caughtUp, threads.search(), threads.tail()),
+                startSampler(status.nodeId(), gauges),
                 groups,
                 new Consumers(
                         shards,
@@ -283,9 +293,13 @@ final class BrokerAssembly {
                 new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, seals, keyring),
                 shards.catalog().leadership(),
-                seat.map(ClusterSeat::operations)
-                        .orElseGet(() ->
-                                new SingleNode(status, shards.catalog().state().level(), levels)),
+                cluster,
                 seat);
+    }
+
+    private Sampler startSampler(String nodeId, Gauges gauges) {
+        Sampler sampler = new Sampler(nodeId, gauges, threads.sampler(), platform.clock(), platform.nanoClock());
+        Upkeep.repeat(threads.sampler(), "sampling of figures", Timeline.STEP, sampler::step);
+        return sampler;
     }
 }

@@ -1,16 +1,20 @@
 package io.mq.core.broker;
 
+import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterFigures;
+import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.Scrubber;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -46,6 +50,7 @@ public final class BrokerStatus {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     private volatile boolean isClosing;
+    private volatile List<InetSocketAddress> grpcAddresses = List.of();
 
     BrokerStatus(
             BrokerConfig config,
@@ -139,6 +144,27 @@ public final class BrokerStatus {
 
     public String nodeId() {
         return seat.map(ClusterSeat::nodeId).orElseGet(directory::nodeId);
+    }
+
+    /** This node as it would describe itself to a cluster. */
+    ClusterDescription.Node asNode() {
+        return new ClusterDescription.Node(
+                new NodeAddresses(nodeId(), "", ""),
+                true,
+                false,
+                version,
+                OptionalLong.of(usableDiskBytes()),
+                Optional.of(delivery()),
+                health().problems());
+    }
+
+    /** Where this node listens for gRPC; empty before it does. */
+    public List<InetSocketAddress> grpcAddresses() {
+        return grpcAddresses;
+    }
+
+    public void servesGrpcAt(List<InetSocketAddress> addresses) {
+        grpcAddresses = List.copyOf(addresses);
     }
 
     /** The version of mq. */

@@ -21,11 +21,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param delivery read stored messages and hand them to subscribers
  * @param upkeep checkpoints, retention, scrubbing
+ * @param sampler reads the figures of the overview
+ * @param search searches topics, so that no consumer waits for that
+ * @param tail follows the ends of topics, so that no tail waits for a search
  * @param journalFiles prepares the journal's files; on its own, since the writer may wait for it
  */
 record BrokerThreads(
         ExecutorService delivery,
         ScheduledExecutorService upkeep,
+        ScheduledExecutorService sampler,
+        ExecutorService search,
+        ScheduledExecutorService tail,
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
 
@@ -33,6 +39,9 @@ record BrokerThreads(
 
     /** One may be busy with a long checkpoint and one with a segment while the third watches the disk. */
     private static final int UPKEEP_THREADS = 3;
+
+    /** Searches take no more processors than this, however many ask. */
+    private static final int SEARCH_THREADS = 2;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -43,6 +52,9 @@ record BrokerThreads(
         return new BrokerThreads(
                 Executors.newFixedThreadPool(deliveryThreads, named("mq-delivery")),
                 upkeep,
+                Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
+                Executors.newFixedThreadPool(SEARCH_THREADS, named("mq-search")),
+                Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
                 Executors.newSingleThreadExecutor(named("mq-journal-files")),
                 named("mq-journal"));
     }
@@ -87,14 +99,17 @@ record BrokerThreads(
         }
     }
 
-    /** Lets upkeep finish what it does and starts nothing more of it. */
+    /** Lets upkeep, sampling and searches finish what they do, and starts nothing more of them. */
     void stopUpkeep() {
         stop(upkeep);
+        stop(sampler);
+        stop(search);
+        stop(tail);
     }
 
     /** Lets everything finish, without interrupting anything. */
     void stop() {
-        stop(upkeep);
+        stopUpkeep();
         stop(delivery);
         stop(journalFiles);
     }

@@ -6,10 +6,13 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.journal.RaftLog;
+import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.DataDirectory;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** What a node's membership in a cluster is to its broker. */
 public interface ClusterSeat {
@@ -41,7 +44,10 @@ public interface ClusterSeat {
     void opened(List<ShardData> shards) throws IOException;
 
     /** Called once, when the broker serves: what it says of itself is for the other nodes to ask. */
-    void serving(BrokerStatus status);
+    void serving(BrokerStatus status, Supplier<NodeReport> report);
+
+    /** Asks the other nodes, and waits a moment for them. Those that do not answer are left out. */
+    Map<String, NodeReport> reportsOfOthers();
 
     /** Who leads a shard. */
     Leadership leadership(int shard);

@@ -1,6 +1,8 @@
 package io.mq.core.broker;
 
 import io.mq.core.message.Topic;
+import io.mq.core.overview.Traffic;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -32,5 +34,13 @@ public final class Figures {
 
     void sample(double secondsSinceLast) {
         byTopic.values().forEach(figures -> figures.sample(secondsSinceLast));
+    }
+
+    /** Messages in and out since the start, by the topic's id. */
+    Map<Integer, Traffic> traffic() {
+        Map<Integer, Traffic> traffic = new HashMap<>();
+        byTopic.forEach((id, topic) ->
+                traffic.put(id, new Traffic((double) topic.publishedMessages(), (double) topic.deliveredMessages())));
+        return traffic;
     }
 }

@@ -54,4 +54,8 @@ public record GroupDescription(
     public long lag() {
         return partitions.stream().mapToLong(GroupPartition::lag).sum();
     }
+
+    public List<String> topics() {
+        return partitions.stream().map(GroupPartition::topic).distinct().toList();
+    }
 }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -40,16 +41,26 @@ public record Page<T>(List<T> items, String nextToken) {
     }
 
     public static <T> Page<T> of(Collection<T> all, Function<T, String> nameOf, Request request) {
+        return ranked(all, new Ranking<>(nameOf, Optional.empty(), false), request);
+    }
+
+    /** A page in another order than that of names. */
+    public static <T> Page<T> ranked(Collection<T> all, Ranking<T> ranking, Request request) {
+        Comparator<Ranking.Rank> order = ranking.order();
+        Optional<Ranking.Rank> after =
+                Optional.of(request.token).filter(token -> !token.isEmpty()).map(ranking::parse);
         List<T> rest = all.stream()
-                .filter(item -> nameOf.apply(item).startsWith(request.prefix))
-                .filter(item -> nameOf.apply(item).compareTo(request.token) > 0)
-                .sorted(Comparator.comparing(nameOf))
+                .map(item -> Map.entry(ranking.rankOf(item), item))
+                .filter(each -> each.getKey().name().startsWith(request.prefix))
+                .filter(each -> after.isEmpty() || order.compare(each.getKey(), after.get()) > 0)
+                .sorted(Map.Entry.comparingByKey(order))
                 .limit(request.size + 1L)
+                .map(Map.Entry::getValue)
                 .toList();
         if (rest.size() <= request.size) {
             return new Page<>(rest, "");
         }
         List<T> items = rest.subList(0, request.size);
-        return new Page<>(items, nameOf.apply(items.get(request.size - 1)));
+        return new Page<>(items, ranking.tokenOf(ranking.rankOf(items.get(request.size - 1))));
     }
 }

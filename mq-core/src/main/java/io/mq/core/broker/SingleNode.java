@@ -2,14 +2,12 @@ package io.mq.core.broker;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
-import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.command.Levels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.state.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** What there is to say of a node that belongs to no cluster. */
@@ -27,16 +25,9 @@ final class SingleNode implements ClusterOperations {
 
     @Override
     public CompletableFuture<ClusterDescription> describe() {
-        ClusterDescription.Node self = new ClusterDescription.Node(
-                new NodeAddresses(status.nodeId(), "", ""),
-                true,
-                false,
-                status.version(),
-                OptionalLong.of(status.usableDiskBytes()),
-                Optional.of(status.delivery()),
-                status.health().problems());
+
         return CompletableFuture.completedFuture(new ClusterDescription(
-                Optional.empty(), Optional.empty(), List.of(self), List.of(), level.level(), Levels.NEWEST));
+                Optional.empty(), Optional.empty(), List.of(status.asNode()), List.of(), level.level(), Levels.NEWEST));
     }
 
     @Override

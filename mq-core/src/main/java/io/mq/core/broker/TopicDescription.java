@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.message.Topic;
+import io.mq.core.overview.Gauges;
 import java.util.List;
 
 /**
@@ -26,5 +27,9 @@ public record TopicDescription(Topic topic, List<PartitionDescription> partition
 
     public long bytes() {
         return partitions.stream().mapToLong(PartitionDescription::bytes).sum();
+    }
+
+    public Gauges.TopicReading reading() {
+        return new Gauges.TopicReading(topic, messages(), bytes(), scheduled);
     }
 }

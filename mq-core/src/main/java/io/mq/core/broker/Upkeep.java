@@ -125,7 +125,7 @@ public final class Upkeep {
         this.scrubStartNanos = lastSampleNanos - schedule.scrubInterval.toNanos();
     }
 
-    private interface Task {
+    interface Task {
         void run() throws IOException;
     }
 
@@ -167,7 +167,7 @@ public final class Upkeep {
         }
     }
 
-    private static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
+    static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
         Runnable guarded = () -> {
             try {
                 task.run();

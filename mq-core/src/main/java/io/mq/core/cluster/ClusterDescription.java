@@ -45,6 +45,11 @@ public record ClusterDescription(
         public String nodeId() {
             return addresses.nodeId();
         }
+
+        /** Whether it is gone, or has not answered. */
+        public boolean isSilent() {
+            return usableDiskBytes.isEmpty();
+        }
     }
 
     /**

@@ -37,7 +37,9 @@ final class Browser {
     Listing list(Listing.Request request) {
         MessagePlace from = request.from();
         List<ListedMessage> found = new ArrayList<>();
-        int left = request.search().isEmpty() ? request.size() : LOOKED_AT_MAX;
+        int left = request.search().isEmpty() && request.failure().equals(FailureFilter.ANY)
+                ? request.size()
+                : LOOKED_AT_MAX;
         long lookedAtBytes = 0;
         long foundBytes = 0;
         for (Backlog backlog : context.state().backlogs(group, topic)) {
@@ -56,7 +58,9 @@ final class Browser {
                 Optional<ListedMessage> message = show(backlog, item);
                 int bytes = message.map(Browser::sizeOf).orElse(0);
                 lookedAtBytes += bytes;
-                if (message.isPresent() && mentions(message.get(), request.search())) {
+                if (message.isPresent()
+                        && request.failure().admits(item, message.get().explanation()::reason)
+                        && mentions(message.get(), request.search())) {
                     found.add(message.get());
                     foundBytes += bytes;
                 }
@@ -65,7 +69,7 @@ final class Browser {
         return new Listing(found, "");
     }
 
-    private static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
+    static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
         return backlog.atOnce(() -> Listing.Request.statusesOf(state).stream()
                 .flatMap(status -> backlog.list(status, from, max).stream())
                 .sorted(Comparator.comparingLong(Item::offset))

@@ -168,9 +168,7 @@ final class Explainer {
     Explanation explain(Backlog backlog, Item item) {
         Status status = item.status();
         Optional<Place> letter = item.notes().deadLetter().filter(place -> status == Status.BURIED);
-        String reason = letter.flatMap(context.records()::find)
-                .map(stored -> DeadLetter.reasonOf(stored.record()))
-                .orElse(item.notes().reason());
+        String reason = context.records().reasonOf(item);
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
                 status.shown(),

@@ -19,7 +19,7 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
      * @param size 0 means 100
      * @param token of the page before; empty for the first
      */
-    public record Request(DeliveryState state, String search, int size, String token) {
+    public record Request(DeliveryState state, String search, FailureFilter failure, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
         public Request {
@@ -31,6 +31,10 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
                 throw Bounds.invalid("search", "must have at most 256 characters");
             }
             size = size == 0 ? 100 : Bounds.require("page_size", size, 1, QueueContext.MESSAGES_MAX);
+        }
+
+        public Request(DeliveryState state, String search, int size, String token) {
+            this(state, search, FailureFilter.ANY, size, token);
         }
 
         static List<Status> statusesOf(DeliveryState state) {

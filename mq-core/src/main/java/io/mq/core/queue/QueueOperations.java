@@ -57,6 +57,10 @@ public final class QueueOperations {
                         topic -> context.read(() -> new Browser(context, dispatchers, topic, group).list(request)));
     }
 
+    public Triage triage(String topic, String group) {
+        return new Triage(context, this, topic, group);
+    }
+
     /** Makes parked and delayed messages ready; answers how many were. */
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
         return settle(topic, group, messages, Verb.FREE);
@@ -132,18 +136,26 @@ public final class QueueOperations {
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topicName, String group, RedriveRequest request) {
+        return redrive(topicName, group, request, false);
+    }
+
+    /** @param continues whether a start adds to the last job even where that has finished */
+    CompletableFuture<RedriveProgress> redrive(
+            String topicName, String group, RedriveRequest request, boolean continues) {
         return context.upToDate(group, topicName)
-                .thenCompose(topic -> steer(topic, group, request)
+                .thenCompose(topic -> steer(topic, group, request, continues)
                         .thenApply(steered ->
                                 QueueFigures.of(context, group, topic).redrive()));
     }
 
-    private CompletableFuture<List<Integer>> steer(Topic topic, String group, RedriveRequest request) {
+    private CompletableFuture<List<Integer>> steer(
+            Topic topic, String group, RedriveRequest request, boolean continues) {
         if (request.action() == RedriveRequest.Action.SHOW) {
             return CompletableFuture.completedFuture(List.of());
         }
         boolean adds = request.action() == RedriveRequest.Action.START
-                && QueueFigures.of(context, group, topic).redrive().remaining() > 0;
+                && (continues
+                        || QueueFigures.of(context, group, topic).redrive().remaining() > 0);
         Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
         Optional<Map<PartitionId, List<Long>>> selection =
                 Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());

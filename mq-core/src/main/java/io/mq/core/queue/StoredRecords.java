@@ -4,6 +4,8 @@ import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
@@ -85,6 +87,16 @@ final class StoredRecords {
         return find(place)
                 .map(Stored::record)
                 .map(record -> place.log().topicId() == topic.id() ? record : DeadLetter.contentOf(record));
+    }
+
+    /** What a message's consumer has said last. Once it is buried, only its dead letter has that. */
+    String reasonOf(Item item) {
+        return item.notes()
+                .deadLetter()
+                .filter(place -> item.status() == Status.BURIED)
+                .flatMap(this::find)
+                .map(stored -> DeadLetter.reasonOf(stored.record()))
+                .orElse(item.notes().reason());
     }
 
     private Optional<Stored> decode(Batch batch, Place place) {

@@ -44,6 +44,9 @@ public final class AccessAdministration {
     /** So many fit the 4 MiB that gRPC clients take by default. */
     private static final int EVENTS_MAX = 1_000;
 
+    /** An outcome is looked for among so many of the last events: about 2 MB. */
+    private static final int EVENTS_SEARCHED = 10_000;
+
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
@@ -269,6 +272,11 @@ public final class AccessAdministration {
      * @param limit how many at most; 0 for the default
      */
     public CompletableFuture<List<Audit.Event>> audit(int limit) {
+        return audit(limit, Optional.empty());
+    }
+
+    /** The same for the events of one outcome, where one is given. */
+    public CompletableFuture<List<Audit.Event>> audit(int limit, Optional<Audit.Outcome> outcome) {
         requireAdministrator();
         if (limit < 0 || limit > EVENTS_MAX) {
             throw BrokerException.of(
@@ -277,7 +285,16 @@ public final class AccessAdministration {
                             .formatted(EVENTS_MAX, limit),
                     Map.of("field", "limit"));
         }
-        return trail.audit().last(limit == 0 ? EVENTS_DEFAULT : limit);
+        int wanted = limit == 0 ? EVENTS_DEFAULT : limit;
+        if (outcome.isEmpty()) {
+            return trail.audit().last(wanted);
+        }
+        return trail.audit().last(EVENTS_SEARCHED).thenApply(events -> {
+            List<Audit.Event> found = events.stream()
+                    .filter(event -> event.outcome() == outcome.get())
+                    .toList();
+            return found.subList(Math.max(0, found.size() - wanted), found.size());
+        });
     }
 
     // --- tokens ---
@@ -320,12 +337,13 @@ public final class AccessAdministration {
                 () -> entries.put(token.toEntry(), Expected.ANYTHING).thenApply(isNew -> new NewToken(token, secret)));
     }
 
+    /** A token may end itself, which is how its holder signs out. */
     public CompletableFuture<Void> deleteToken(String id) {
         Optional<String> owner = policy().token(id).map(AccessToken::owner);
         // Who may delete none is not told which there are.
         if (owner.isEmpty() || !owner.get().equals(grant.caller().name())) {
             requireAdministrator();
-        } else {
+        } else if (!grant.identity().equals(new Identity.Token(id))) {
             requireAdministratorOr(owner.get());
         }
         return delete(

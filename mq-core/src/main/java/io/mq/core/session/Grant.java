@@ -12,6 +12,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -162,6 +163,25 @@ public final class Grant {
     /** Whether the caller may know that it is there. */
     public boolean sees(Kind kind, String name) {
         return identity == null || known().permissions.allowSight(kind, name);
+    }
+
+    /**
+     * What the caller may do with a resource. Asking is no attempt, and is not audited.
+     *
+     * @param name empty for what they may do with at least one name
+     */
+    public List<Operation> operations(Kind kind, Optional<String> name) {
+        if (identity == null) {
+            return List.copyOf(kind.operations());
+        }
+        Permissions permissions = known().permissions;
+        List<String> names = name.map(List::of).orElseGet(() -> permissions.examples(kind));
+        return kind.operations().stream()
+                .filter(operation -> names.stream()
+                        .anyMatch(each -> operation == Operation.DESCRIBE && kind != Kind.CLUSTER
+                                ? permissions.allowSight(kind, each)
+                                : permissions.allow(operation, kind, each)))
+                .toList();
     }
 
     void requireSight(Kind kind, String name) {

@@ -6,8 +6,11 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.Explanation;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.FailureTally;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.Membership;
@@ -17,6 +20,7 @@ import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.core.queue.Settlement;
+import io.mq.core.queue.Triage;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.queue.Worker;
 import java.nio.ByteBuffer;
@@ -138,5 +142,39 @@ public final class QueueSession {
         }
         grant.requireSight(Kind.GROUP, group);
         return broker.queues().operations().redrive(topic, group, request);
+    }
+
+    public CompletableFuture<RedriveProgress> redrive(String topic, String group, FailureFilter filter, int perSecond) {
+        requireSightOf(filter, topic);
+        return move("redrive", group, queue -> queue.triage(topic, group).redrive(filter, perSecond));
+    }
+
+    public CompletableFuture<FailureTally> tally(String topic, String group, DeliveryState state) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        grant.requireSight(Kind.GROUP, group);
+        return broker.queues().operations().triage(topic, group).tally(state);
+    }
+
+    /** As {@link Triage#discard}. */
+    public CompletableFuture<Integer> discard(
+            String topic,
+            String group,
+            DeliveryState state,
+            FailureFilter filter,
+            Optional<Integer> expected,
+            boolean isDryRun) {
+        requireSightOf(filter, topic);
+        grant.require(Operation.SEEK, Kind.GROUP, group);
+        Triage triage = broker.queues().operations().triage(topic, group);
+        return isDryRun
+                ? triage.discard(state, filter, expected, true)
+                : audited("discard", group, () -> triage.discard(state, filter, expected, false));
+    }
+
+    /** A reason may quote its message, and a count would confirm a guess at it. */
+    private void requireSightOf(FailureFilter filter, String topic) {
+        if (filter.reason().isPresent()) {
+            grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.SignIn;
 import io.mq.core.broker.BatchPublisher.Start;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Durability;
@@ -16,6 +17,7 @@ import io.mq.core.broker.PublishRequest;
 import io.mq.core.broker.Published;
 import io.mq.core.broker.SeekRequest;
 import io.mq.core.broker.Shredded;
+import io.mq.core.broker.SoughtTopic;
 import io.mq.core.broker.StuckReaders;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicFigures;
@@ -34,6 +36,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -121,6 +124,15 @@ public final class Session {
 
     public QueueSession queues() {
         return new QueueSession(this, broker);
+    }
+
+    public WatchSession watch() {
+        return new WatchSession(this, broker);
+    }
+
+    /** Who has to sign in at this node. */
+    public SignIn signIn() {
+        return sessions.mode();
     }
 
     // --- topics ---
@@ -360,10 +372,32 @@ public final class Session {
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         grant.require(Operation.SEEK, Kind.GROUP, request.group());
-        return change(
-                Operation.SEEK,
-                Resource.group(request.group()),
-                () -> broker.groups().seek(request));
+        return request.isDryRun()
+                ? broker.groups().seek(request)
+                : change(
+                        Operation.SEEK,
+                        Resource.group(request.group()),
+                        () -> broker.groups().seek(request));
+    }
+
+    /** Like {@link #seek}, and tells of the topic too. */
+    public CompletableFuture<SoughtTopic> seekTopic(SeekRequest request) {
+        return seek(request)
+                .thenApply(partitions -> new SoughtTopic(broker.topics().describe(request.topic()), partitions));
+    }
+
+    /** Seeks in one topic of a group after the other, by name. Where one fails, those before it stay moved. */
+    public CompletableFuture<List<SoughtTopic>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
+        grant.require(Operation.SEEK, Kind.GROUP, group);
+        return broker.caughtUp().thenCompose(upToDate -> {
+            List<SoughtTopic> sought = new ArrayList<>();
+            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+            for (String topic : broker.groups().describe(group).topics()) {
+                SeekRequest request = new SeekRequest(group, topic, OptionalInt.empty(), to, isDryRun);
+                done = done.thenCompose(before -> seekTopic(request)).thenAccept(sought::add);
+            }
+            return done.thenApply(all -> sought);
+        });
     }
 
     /** Those that the caller may see, sorted. */

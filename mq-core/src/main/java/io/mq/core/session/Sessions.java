@@ -97,6 +97,10 @@ public final class Sessions {
         return mode != SignIn.OFF;
     }
 
+    SignIn mode() {
+        return mode;
+    }
+
     public SignInFigures figures() {
         return figures;
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
 /**
@@ -340,6 +341,16 @@ final class LogSegment {
                 }
             }
             return -1;
+        }
+    }
+
+    /** When the record of an offset was appended; empty where this segment ends before it. */
+    OptionalLong findAppendTime(long offset) throws IOException {
+        int end = size;
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            BatchScanner scanner = scannerBefore(lease, offset, end);
+            scanner.seek(offset);
+            return scanner.hasBatch() ? OptionalLong.of(scanner.appendTimeMillis()) : OptionalLong.empty();
         }
     }
 

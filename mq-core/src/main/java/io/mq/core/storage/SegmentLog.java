@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
 /**
@@ -374,6 +375,20 @@ public final class SegmentLog {
             }
         }
         return limit;
+    }
+
+    /**
+     * When the record of an offset was appended, by its batch's header alone. Empty where the log does not have it or
+     * cannot read it; {@link #read} tells why.
+     */
+    public OptionalLong findAppendTime(long offset) {
+        try {
+            return offset < start || offset >= end
+                    ? OptionalLong.empty()
+                    : segments.with(offset).findAppendTime(offset);
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
     }
 
     /** The pieces that retention may give up, oldest first. */

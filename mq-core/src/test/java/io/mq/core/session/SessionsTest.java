@@ -8,17 +8,27 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Bound;
+import io.mq.core.access.Operation;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
+import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.SeekRequest;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.overview.Sample;
+import io.mq.core.search.Criteria;
+import io.mq.core.search.Findings;
+import io.mq.core.search.Query;
+import io.mq.core.session.Audit.Event;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,10 +45,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -78,7 +90,7 @@ class SessionsTest {
                 new SessionConfig(mode, CertificateUsers.COMMON_NAME),
                 chain -> !chain.isEmpty(),
                 OtherUsers.NONE,
-                events::add,
+                new KeptAudit(),
                 new SessionPlatform(now::get, nanos::get, new Random(1)));
     }
 
@@ -405,5 +417,107 @@ class SessionsTest {
         }
 
         assertThat(signIn(basic("alice", "secret")).grant().caller().name()).isEqualTo("alice");
+    }
+
+    private Session aliceWithoutRoles() {
+        put(new User("alice", Optional.of(Passwords.hash("secret".toCharArray())), Set.of(), ""));
+        return signIn(basic("alice", "secret"));
+    }
+
+    @Test
+    void figuresHaveOnlyWhatTheCallerMaySee() {
+        allow("describe group:mine");
+        fixture.publish("orders", "m");
+        List.of("mine", "theirs")
+                .forEach(group -> fixture.broker()
+                        .groups()
+                        .commit(group, "orders", 0, 0, "")
+                        .join());
+        WatchSession watch = aliceWithoutRoles().watch();
+
+        Sample sample = watch.sample().join();
+
+        assertThat(sample.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
+        assertThat(sample.readers()).isEqualTo(Map.of("orders", new Sample.Readers(1, 1, 0)));
+        assertThat(sample.nodes()).isEmpty();
+        assertRefused(Reason.PERMISSION_DENIED, () -> watch.historyOfTopic("other"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> watch.historyOfGroup("theirs"));
+    }
+
+    @Test
+    void callerIsToldWhatTheyMayDoWithOneNameOrSome() {
+        allow("delete topic:%u-*");
+        Grant grant = aliceWithoutRoles().grant();
+
+        assertThat(grant.operations(Kind.TOPIC, Optional.empty()))
+                .containsExactly(Operation.PUBLISH, Operation.DESCRIBE, Operation.DELETE);
+        assertThat(grant.operations(Kind.TOPIC, Optional.of("alice-1")))
+                .containsExactly(Operation.DESCRIBE, Operation.DELETE);
+        assertThat(grant.operations(Kind.CLUSTER, Optional.empty())).isEmpty();
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void tailShowsNothingThatCameAfterItsRightWasTaken() {
+        AccessRule rule = allow("consume topic:orders");
+        WatchSession watch = aliceWithoutRoles().watch();
+        Function<String, Query> from = cursor -> new Query(
+                "orders", Optional.empty(), new Criteria(Optional.empty(), Map.of(), "", Filter.ALL), 1, 100, cursor);
+        String end =
+                watch.tail(from.apply(""), 0, Duration.ZERO).join().cursor().orElseThrow();
+        CompletableFuture<Findings> tail = watch.tail(from.apply(end), 0, Duration.ofMinutes(1));
+
+        fixture.broker().accessEntries().delete(rule.toEntry().key()).join();
+        fixture.publish("orders", "secret");
+
+        assertRefused(Reason.PERMISSION_DENIED, tail::join);
+    }
+
+    @Test
+    void tokenMayEndItselfAndNoOther() {
+        AccessAdministration alice = signIn(basic("alice", "secret")).access();
+        var own = alice.createToken(Optional.empty(), "own", Optional.empty(), List.of())
+                .join();
+        var other = alice.createToken(Optional.empty(), "other", Optional.empty(), List.of())
+                .join();
+        AccessAdministration holder = signIn("Bearer " + own.secret()).access();
+
+        assertRefused(
+                Reason.PERMISSION_DENIED, () -> holder.deleteToken(other.token().id()));
+        holder.deleteToken(own.token().id()).join();
+
+        assertThat(alice.tokens()).extracting(AccessToken::label).containsExactly("other");
+    }
+
+    @Test
+    void auditIsSearchedByOutcomeAndHasNoDryRuns() {
+        allow("administer cluster");
+        allow("seek group:g");
+        Session alice = signIn(basic("alice", "secret"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("other"));
+        List.of(true, false)
+                .forEach(isDryRun -> alice.seek(
+                                new SeekRequest("g", "orders", OptionalInt.empty(), StartPosition.LATEST, isDryRun))
+                        .join());
+
+        assertThat(alice.access().audit(1, Optional.of(Audit.Outcome.REFUSED)).join())
+                .extracting(Audit.Event::object)
+                .containsExactly("topic 'other'");
+        assertThat(alice.access().audit(0, Optional.of(Audit.Outcome.DONE)).join())
+                .hasSize(1);
+    }
+
+    private final class KeptAudit implements Audit {
+        @Override
+        public void add(Event event) {
+            events.add(event);
+        }
+
+        @Override
+        public CompletableFuture<List<Event>> last(int eventsMax) {
+            return CompletableFuture.completedFuture(
+                    events.stream().skip(Math.max(0, events.size() - eventsMax)).toList());
+        }
     }
 }

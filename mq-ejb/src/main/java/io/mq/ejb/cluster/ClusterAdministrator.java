@@ -5,9 +5,11 @@ import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.Levels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.overview.NodeReport;
 import io.mq.ejb.ratis.ShardStatus;
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +62,22 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> describe() {
         return submit(() -> look().description());
+    }
+
+    /** By the nodes' names. Waits for them; one of an older version refuses, and is left out. */
+    Map<String, NodeReport> reportsOfOthers() {
+        Connection current = connection;
+        if (current == null) {
+            return Map.of();
+        }
+        String self = current.self.get().nodeId();
+        List<NodeInfo> others = current.peers.present().stream()
+                .filter(node -> !node.nodeId().equals(self))
+                .toList();
+        Map<String, NodeReport> reports = new HashMap<>();
+        Poll.of(current.peers, others, new NodeRequest.AskReport(), PATIENCE, NodeReport::decode)
+                .forEach((node, report) -> reports.put(node.nodeId(), report));
+        return reports;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
+import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.DataDirectory;
 import io.mq.ejb.cluster.ClusterIdentity.Standing;
 import io.mq.ejb.ratis.AdministrationRoute;
@@ -39,6 +40,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,6 +76,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     private volatile List<ShardSeat> seats = List.of();
 
     private volatile BrokerStatus status;
+    private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
     /** Null until the node is connected to the others, as is what needs them. */
     private volatile Peers peers;
@@ -205,8 +208,9 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     }
 
     @Override
-    public void serving(BrokerStatus serving) {
+    public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
         status = serving;
+        report = reporting;
     }
 
     private Peers connect() {
@@ -314,6 +318,11 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
 
         @Override
+        public NodeReport report() {
+            return report.get();
+        }
+
+        @Override
         public List<NodeInfo> present() {
             Peers current = peers;
             return current == null ? List.of() : current.present();
@@ -396,6 +405,11 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     @Override
     public ClusterOperations operations() {
         return administrator;
+    }
+
+    @Override
+    public Map<String, NodeReport> reportsOfOthers() {
+        return administrator.reportsOfOthers();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mq.ejb.cluster;
 
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.overview.NodeReport;
 import io.mq.ejb.ratis.ShardMembership;
 import io.mq.ejb.ratis.ShardStatus;
 import java.io.IOException;
@@ -32,6 +33,8 @@ final class NodeAnswers {
 
         NodeState state();
 
+        NodeReport report();
+
         /** The nodes that are there, as far as this one knows. */
         List<NodeInfo> present();
 
@@ -54,6 +57,8 @@ final class NodeAnswers {
     byte[] answer(NodeRequest request) throws IOException {
         if (request instanceof NodeRequest.AskState) {
             return node.state().encoded();
+        } else if (request instanceof NodeRequest.AskReport) {
+            return node.report().encoded();
         } else if (request instanceof NodeRequest.OpenSnapshot open) {
             return seat(open.shard()).lender().lend().encoded();
         } else if (request instanceof NodeRequest.ReadSnapshot read) {

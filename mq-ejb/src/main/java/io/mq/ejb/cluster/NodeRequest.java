@@ -156,6 +156,14 @@ sealed interface NodeRequest {
         }
     }
 
+    /** For the figures that only the node has. Answered with {@link io.mq.core.overview.NodeReport}. */
+    record AskReport() implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(13);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -179,6 +187,7 @@ sealed interface NodeRequest {
             case 10 -> new Removed(in.readUTF());
             case 11 -> ChangeVoters.read(in);
             case 12 -> new RaiseLevel(in.readUTF(), in.readInt());
+            case 13 -> new AskReport();
             default ->
                 throw new IOException("requests of kind %d are not known here; update this node".formatted(kind));
         };

@@ -9,6 +9,8 @@ import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicFigures;
 import io.mq.core.error.BrokerException;
+import io.mq.core.overview.GroupSample;
+import io.mq.core.overview.Sample;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
@@ -132,8 +135,28 @@ final class StatusCollector implements MultiCollector {
             }
         }
         all.add(lag.build());
+        all.add(lagInTime());
         all.add(members.build());
         all.addAll(queues.build());
+    }
+
+    /** The sampler reads the disk for it. Where that takes long, the other metrics go out without this one. */
+    private GaugeSnapshot lagInTime() {
+        GaugeSnapshot.Builder age = GaugeSnapshot.builder()
+                .name("mq_group_lag_seconds")
+                .help("Age of the oldest message that is not committed or settled.");
+        List<GroupSample> groups = broker.sampler()
+                .current()
+                .thenApply(Sample::groups)
+                .orTimeout(2, TimeUnit.SECONDS)
+                .exceptionally(late -> List.of())
+                .join();
+        for (GroupSample group : groups) {
+            group.lagByTopic()
+                    .forEach((topic, lag) ->
+                            age.dataPoint(point(Labels.of("group", group.name(), "topic", topic), lag.seconds())));
+        }
+        return age.build();
     }
 
     private static Map<String, Long> lagByTopic(GroupDescription group) {

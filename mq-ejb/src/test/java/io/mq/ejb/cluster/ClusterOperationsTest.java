@@ -10,6 +10,9 @@ import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.overview.Attention;
+import io.mq.core.overview.Concern;
+import io.mq.core.overview.Sampler;
 import io.mq.ejb.ratis.ShardStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -268,5 +272,24 @@ class ClusterOperationsTest {
             names.add(matcher.group(1));
         }
         return names;
+    }
+
+    @Test
+    void followerShowsTheTrafficOfOthersAndWhoIsSilent() throws IOException {
+        String asked = follower();
+        Sampler sampler = cluster.node(asked).broker().sampler();
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+            cluster.publish("m");
+            assertThat(sampler.current().join().rates().values()).anyMatch(rate -> rate.published() > 0);
+        });
+        String gone = asked.equals("n3") ? "n2" : "n3";
+
+        cluster.stop(gone);
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(new Attention(sampler.current().join()).concerns())
+                        .filteredOn(concern -> concern.kind() == Concern.Kind.NODE_SILENT)
+                        .extracting(concern -> concern.subject().node())
+                        .containsExactly(Optional.of(gone)));
     }
 }

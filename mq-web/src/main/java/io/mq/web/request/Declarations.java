@@ -1,5 +1,6 @@
 package io.mq.web.request;
 
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
@@ -57,10 +58,18 @@ public class Declarations implements ContainerRequestFilter {
     }
 
     private static List<String> parameters(Method method) {
-        return Stream.of(method.getParameterAnnotations())
-                .flatMap(annotations -> Field.find(QueryParam.class, annotations).stream())
-                .map(QueryParam::value)
+        return queryParameters(method)
+                .map(declared -> declared.getAnnotation(QueryParam.class).value())
                 .toList();
+    }
+
+    /** The method's own, and the fields of those that it takes as a {@link BeanParam}. */
+    public static Stream<AnnotatedElement> queryParameters(Method method) {
+        return Stream.of(method.getParameters())
+                .<AnnotatedElement>flatMap(parameter -> parameter.isAnnotationPresent(BeanParam.class)
+                        ? Stream.of(parameter.getType().getDeclaredFields())
+                        : Stream.of(parameter))
+                .filter(declared -> declared.isAnnotationPresent(QueryParam.class));
     }
 
     private static void requireDeclared(Collection<?> names, List<String> known, Optional<String> free) {

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /** The bounds of a number, or of a time span in milliseconds, both included and within those of its type. */
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.PARAMETER, ElementType.RECORD_COMPONENT})
+@Target({ElementType.PARAMETER, ElementType.FIELD, ElementType.RECORD_COMPONENT})
 public @interface Within {
 
     long min();

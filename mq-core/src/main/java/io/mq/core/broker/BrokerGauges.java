@@ -1,0 +1,185 @@
+package io.mq.core.broker;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.broker.GroupDescription.GroupPartition;
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import io.mq.core.overview.Gauges;
+import io.mq.core.overview.Gauges.GroupReading;
+import io.mq.core.overview.Gauges.PartitionReading;
+import io.mq.core.overview.Gauges.TopicReading;
+import io.mq.core.overview.Lag;
+import io.mq.core.overview.NodeReport;
+import io.mq.core.overview.Traffic;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Reads for the sampler what the broker keeps anyway, so that no message pays for being watched. */
+final class BrokerGauges implements Gauges {
+    private static final Logger LOG = System.getLogger(BrokerGauges.class.getName());
+
+    /** Longer than a silent node is waited for. */
+    private static final long PATIENCE_SECONDS = 2;
+
+    private final Shards shards;
+    private final Topics topics;
+    private final Groups groups;
+    private final BrokerStatus status;
+    private final ClusterOperations cluster;
+    private final Optional<ClusterSeat> seat;
+    private final InstantSource clock;
+
+    /** Of the messages at which groups stood at the last reading: the disk is asked once for each. */
+    private Map<Place, Long> appendTimes = Map.of();
+
+    BrokerGauges(
+            Shards shards,
+            Topics topics,
+            Groups groups,
+            BrokerStatus status,
+            ClusterOperations cluster,
+            Optional<ClusterSeat> seat,
+            InstantSource clock) {
+        this.shards = shards;
+        this.topics = topics;
+        this.groups = groups;
+        this.status = status;
+        this.cluster = cluster;
+        this.seat = seat;
+        this.clock = clock;
+    }
+
+    @Override
+    public Self self() {
+        return new Self(
+                status.nodeId(),
+                status.version(),
+                status.health().isReady() && !status.isDiskFull(),
+                status.warnings());
+    }
+
+    @Override
+    public int topicCount() {
+        return shards.state().topicCount();
+    }
+
+    @Override
+    public Set<String> groupNames() {
+        return groups.names();
+    }
+
+    @Override
+    public List<TopicReading> topics() {
+        return topics.list().stream().map(TopicDescription::reading).toList();
+    }
+
+    @Override
+    public Map<Integer, Traffic> traffic() {
+        return status.figures().traffic();
+    }
+
+    @Override
+    public List<GroupReading> groups(Set<String> names) {
+        Map<Place, Long> times = new HashMap<>();
+        List<GroupReading> readings = names.stream()
+                .flatMap(name -> find(name).stream())
+                .map(group -> read(group, times))
+                .toList();
+        appendTimes = times;
+        return readings;
+    }
+
+    private Optional<GroupDescription> find(String name) {
+        try {
+            return Optional.of(groups.describe(name));
+        } catch (BrokerException e) {
+            LOG.log(Level.DEBUG, "A group has gone while it was sampled", e);
+            return Optional.empty();
+        }
+    }
+
+    private GroupReading read(GroupDescription group, Map<Place, Long> times) {
+        long now = clock.millis();
+        List<PartitionReading> partitions = new ArrayList<>();
+        for (GroupPartition each : group.partitions()) {
+            long oldest = shards.state()
+                    .topic(each.topic())
+                    .filter(topic -> each.lag() > 0)
+                    .flatMap(topic -> oldestTime(group.group(), topic, each, times))
+                    .orElse(Long.MAX_VALUE);
+            partitions.add(new PartitionReading(
+                    each.topic(),
+                    each.partition(),
+                    each.end() - each.lag(),
+                    new Lag(each.lag(), Math.max(0, now - oldest), oldest)));
+        }
+        return new GroupReading(group.group(), group.kind(), presenceOf(group), partitions, group.queues());
+    }
+
+    /** A queue knows the time of what it has read ahead to, even where retention has taken that from the log. */
+    private Optional<Long> oldestTime(String group, Topic topic, GroupPartition partition, Map<Place, Long> times) {
+        Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());
+        return shards.state()
+                .backlog(group, topic, partition.partition())
+                .flatMap(Backlog::oldest)
+                .map(Item::appendedAt)
+                .or(() -> Optional.ofNullable(
+                        times.computeIfAbsent(first, place -> appendTime(place).orElse(null))));
+    }
+
+    private Optional<Long> appendTime(Place place) {
+        return Optional.ofNullable(appendTimes.get(place))
+                .or(() -> shards.state()
+                        .log(place.log())
+                        .map(log -> log.findAppendTime(place.offset()))
+                        .filter(OptionalLong::isPresent)
+                        .map(OptionalLong::getAsLong));
+    }
+
+    private static NodeReport.Presence presenceOf(GroupDescription group) {
+        return new NodeReport.Presence(
+                group.members().stream()
+                        .map(member -> new NodeReport.Member(member.consumerId(), member.topic()))
+                        .toList(),
+                group.problems());
+    }
+
+    /** For the samplers of other nodes. Unlike the rest, safe for use by any thread. */
+    NodeReport report() {
+        return new NodeReport(
+                traffic(),
+                groups.names().stream()
+                        .filter(name -> shards.home(name).leadership().isLeading())
+                        .flatMap(name -> find(name).stream())
+                        .filter(group ->
+                                !group.members().isEmpty() || !group.problems().isEmpty())
+                        .collect(Collectors.toMap(GroupDescription::group, BrokerGauges::presenceOf)));
+    }
+
+    @Override
+    public Gathered gather() {
+        CompletableFuture<ClusterDescription> described =
+                cluster.describe().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Map<String, NodeReport> reports = seat.map(ClusterSeat::reportsOfOthers).orElse(Map.of());
+        return described
+                .handle((description, failure) -> failure == null
+                        ? new Gathered(description.nodes(), description.shards(), reports)
+                        : new Gathered(List.of(status.asNode()), List.of(), reports))
+                .join();
+    }
+}

@@ -1,0 +1,46 @@
+package io.mq.core.broker;
+
+import io.mq.core.message.Bounds;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * An order of a listing: by a figure, and by name where figures are equal. A token has both of a page's last item, so
+ * only an item whose figure changes between two pages can be skipped or repeated.
+ *
+ * @param figure empty for the order of names, whose token is the name alone
+ */
+public record Ranking<T>(Function<T, String> nameOf, Optional<ToDoubleFunction<T>> figure, boolean isDescending) {
+    /** No name has it. */
+    private static final char SEPARATOR = '~';
+
+    record Rank(double figure, String name) {}
+
+    Rank rankOf(T item) {
+        return new Rank(figure.isPresent() ? figure.get().applyAsDouble(item) : 0, nameOf.apply(item));
+    }
+
+    Comparator<Rank> order() {
+        Comparator<Rank> first =
+                figure.isPresent() ? Comparator.comparingDouble(Rank::figure) : Comparator.comparing(Rank::name);
+        return (isDescending ? first.reversed() : first).thenComparing(Rank::name);
+    }
+
+    String tokenOf(Rank rank) {
+        return figure.isPresent() ? Double.toString(rank.figure) + SEPARATOR + rank.name : rank.name;
+    }
+
+    Rank parse(String token) {
+        if (figure.isEmpty()) {
+            return new Rank(0, token);
+        }
+        int end = token.indexOf(SEPARATOR);
+        try {
+            return new Rank(Double.parseDouble(token.substring(0, Math.max(0, end))), token.substring(end + 1));
+        } catch (NumberFormatException e) {
+            throw Bounds.invalid("page_token", "must be as the page before has given it, with the same sort");
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.mq.core.overview;
+
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.overview.Concern.Kind;
+import io.mq.core.overview.Concern.Severity;
+import io.mq.core.overview.Concern.Subject;
+import io.mq.core.queue.QueueFigures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Judges a sample: whether all is well, and what needs a person. */
+public final class Attention {
+    /** Longer than a consumer takes to start again. */
+    private static final Duration LAG_NOTED = Duration.ofMinutes(1);
+
+    /** Longer than a deployment takes. */
+    private static final Duration LAG_WARNED = Duration.ofMinutes(5);
+
+    private final Sample sample;
+    private final List<Concern> concerns = new ArrayList<>();
+
+    public Attention(Sample sample) {
+        this.sample = sample;
+        sample.shards().forEach(this::judgeShard);
+        sample.nodes().forEach(this::judgeNode);
+        sample.self()
+                .warnings()
+                .forEach(warning -> addProblem(Severity.INFO, sample.self().nodeId(), warning));
+        sample.groups().forEach(this::judgeGroup);
+        concerns.sort(Comparator.comparing(Concern::severity)
+                .thenComparing(Concern::kind)
+                .thenComparingLong(concern -> -concern.weight()));
+    }
+
+    /** The worst first. */
+    public List<Concern> concerns() {
+        return concerns;
+    }
+
+    /** {@link Severity#INFO} where all is well. */
+    public Severity severity() {
+        if (!sample.self().isServing()) {
+            return Severity.CRITICAL;
+        }
+        return concerns.isEmpty() ? Severity.INFO : concerns.get(0).severity();
+    }
+
+    /** Health in one line. */
+    public String summary() {
+        long pressing = concerns.stream()
+                .filter(concern -> concern.severity() != Severity.INFO)
+                .count();
+        return switch (severity()) {
+            case INFO -> "All is well.";
+            case WARNING ->
+                "mq is running, but %s %s attention."
+                        .formatted(counted(pressing, "thing"), pressing == 1 ? "needs" : "need");
+            case CRITICAL ->
+                sample.self().isServing()
+                        ? "A part of the cluster takes no messages."
+                        : "This node cannot take messages.";
+        };
+    }
+
+    private void judgeShard(ClusterDescription.Shard shard) {
+        if (shard.replicas().stream().noneMatch(replica -> replica.role() == ClusterDescription.Role.LEADER)) {
+            concerns.add(new Concern(
+                    Severity.CRITICAL,
+                    Kind.NO_LEADER,
+                    0,
+                    () -> "Shard %s has no leader; it needs a majority of its nodes.".formatted(shard.name()),
+                    Subject.CLUSTER));
+        }
+    }
+
+    private void judgeNode(ClusterDescription.Node node) {
+        if (node.isSilent()) {
+            concerns.add(new Concern(
+                    Severity.WARNING,
+                    Kind.NODE_SILENT,
+                    0,
+                    () -> "Node '%s' does not answer; start it, or remove it if it is lost.".formatted(node.nodeId()),
+                    Subject.ofNode(node.nodeId())));
+            return;
+        }
+        boolean isDown =
+                node.nodeId().equals(sample.self().nodeId()) && !sample.self().isServing();
+        node.problems()
+                .forEach(problem -> addProblem(isDown ? Severity.CRITICAL : Severity.WARNING, node.nodeId(), problem));
+    }
+
+    private void addProblem(Severity severity, String node, String problem) {
+        concerns.add(new Concern(
+                severity, Kind.NODE_PROBLEM, 0, () -> sentence("Node", node, problem), Subject.ofNode(node)));
+    }
+
+    private void judgeGroup(GroupSample group) {
+        Subject subject = Subject.ofGroup(group.name(), Optional.empty());
+        List<String> problems = group.presence().problems();
+        if (!problems.isEmpty()) {
+            concerns.add(new Concern(
+                    Severity.WARNING,
+                    Kind.GROUP_PROBLEM,
+                    problems.size(),
+                    () -> sentence("Group", group.name(), problems.get(0)),
+                    subject));
+        }
+        long age = group.lag().ageMillis();
+        if (age >= LAG_NOTED.toMillis()) {
+            concerns.add(new Concern(
+                    age >= LAG_WARNED.toMillis() ? Severity.WARNING : Severity.INFO,
+                    Kind.LAG,
+                    age,
+                    () -> lagText(group),
+                    subject));
+        }
+        for (QueueFigures queue : group.queues()) {
+            judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.DEAD), "dead letter");
+            judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.PARKED), "parked message");
+        }
+    }
+
+    private void judgeSetAside(String group, String topic, long count, String noun) {
+        if (count > 0) {
+            concerns.add(new Concern(
+                    Severity.WARNING,
+                    Kind.DEAD_LETTERS,
+                    count,
+                    () -> "Group '%s' has %s in '%s'.".formatted(group, counted(count, noun), topic),
+                    Subject.ofGroup(group, Optional.of(topic))));
+        }
+    }
+
+    private static String lagText(GroupSample group) {
+        String outlook = switch (group.trend()) {
+            case RISING -> ", and losing ground";
+            case FALLING -> ", and catching up";
+            case STEADY -> "";
+        };
+        return "Group '%s' is %s behind (%s)%s."
+                .formatted(
+                        group.name(),
+                        roughly(Duration.ofMillis(group.lag().ageMillis())),
+                        counted(group.lag().messages(), "message"),
+                        group.state() == GroupSample.State.WAITING ? ", and nobody reads" : outlook);
+    }
+
+    private static String roughly(Duration age) {
+        if (age.toDays() > 1) {
+            return counted(age.toDays(), "day");
+        }
+        return age.toHours() > 1 ? counted(age.toHours(), "hour") : counted(age.toMinutes(), "minute");
+    }
+
+    private static String sentence(String noun, String name, String problem) {
+        return "%s '%s': %s%s".formatted(noun, name, problem, problem.endsWith(".") ? "" : ".");
+    }
+
+    private static String counted(long count, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
+    }
+}

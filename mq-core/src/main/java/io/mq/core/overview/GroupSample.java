@@ -1,0 +1,112 @@
+package io.mq.core.overview;
+
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.queue.QueueFigures;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A group as a {@link Sample} has it. */
+public record GroupSample(
+        String name,
+        GroupRecord.Kind kind,
+        NodeReport.Presence presence,
+        List<Partition> partitions,
+        List<QueueFigures> queues) {
+
+    public enum State {
+        /** It has problems. */
+        STUCK,
+        /** It has members or leases, or has got on lately. */
+        ACTIVE,
+        /** It has lag, and nobody reads. */
+        WAITING,
+        IDLE
+    }
+
+    /** @param before up to a minute ago */
+    public record Partition(Gauges.PartitionReading now, Gauges.PartitionReading before, double consumedPerSecond) {
+        public Lag.Trend trend() {
+            return now.lag().trendSince(before.lag());
+        }
+
+        private boolean hasMoved() {
+            return consumedPerSecond > 0 || now.consumed() > before.consumed();
+        }
+    }
+
+    /** The group with its figures of one topic alone. */
+    public GroupSample in(String topic) {
+        return new GroupSample(
+                name,
+                kind,
+                new NodeReport.Presence(
+                        presence.members().stream()
+                                .filter(member -> member.topic().equals(topic))
+                                .toList(),
+                        presence.problems()),
+                partitions.stream()
+                        .filter(partition -> partition.now.topic().equals(topic))
+                        .toList(),
+                queues.stream().filter(queue -> queue.topic().equals(topic)).toList());
+    }
+
+    public List<String> topics() {
+        return partitions.stream()
+                .map(partition -> partition.now.topic())
+                .distinct()
+                .toList();
+    }
+
+    public long members() {
+        return presence.members().stream()
+                .map(NodeReport.Member::consumerId)
+                .distinct()
+                .count();
+    }
+
+    public Lag lag() {
+        Lag lag = Lag.NONE;
+        for (Partition partition : partitions) {
+            lag = lag.plus(partition.now.lag());
+        }
+        return lag;
+    }
+
+    public Lag.Trend trend() {
+        return lag().trendSince(partitions.stream()
+                .map(partition -> partition.before.lag())
+                .reduce(Lag.NONE, Lag::plus));
+    }
+
+    public Map<String, Lag> lagByTopic() {
+        return partitions.stream()
+                .collect(Collectors.toMap(each -> each.now.topic(), each -> each.now.lag(), Lag::plus));
+    }
+
+    public double consumedPerSecond() {
+        return partitions.stream().mapToDouble(Partition::consumedPerSecond).sum();
+    }
+
+    /** 0 for a log group. */
+    public long count(DeliveryState state) {
+        long count = 0;
+        for (QueueFigures queue : queues) {
+            count += queue.count(state);
+        }
+        return count;
+    }
+
+    public State state() {
+        if (!presence.problems().isEmpty()) {
+            return State.STUCK;
+        }
+        if (!presence.members().isEmpty()
+                || count(DeliveryState.LEASED) > 0
+                || partitions.stream().anyMatch(Partition::hasMoved)) {
+            return State.ACTIVE;
+        }
+        return lag().messages() > 0 ? State.WAITING : State.IDLE;
+    }
+}

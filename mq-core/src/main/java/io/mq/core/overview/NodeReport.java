@@ -1,0 +1,57 @@
+package io.mq.core.overview;
+
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What only one node of a cluster knows. Nodes send it to each other, so a new field comes last.
+ *
+ * @param traffic through it since its start, by the topic's id
+ * @param groups that are at home there and have members or problems
+ */
+public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> groups) {
+
+    /** Who is in a group, and what keeps it from going on. */
+    public record Presence(List<Member> members, List<String> problems) {}
+
+    /** A consumer of several topics is there once for each. */
+    public record Member(String consumerId, String topic) {}
+
+    public byte[] encoded() {
+        return Packer.pack(out -> {
+                    out.addAll(
+                            traffic.entrySet(),
+                            topic -> out.add(topic.getKey())
+                                    .add((long) topic.getValue().published())
+                                    .add((long) topic.getValue().delivered()));
+                    out.addAll(
+                            groups.entrySet(),
+                            group -> out.add(group.getKey())
+                                    .addAll(
+                                            group.getValue().members,
+                                            member -> out.add(member.consumerId).add(member.topic))
+                                    .addAll(group.getValue().problems, out::add));
+                })
+                .array();
+    }
+
+    public static NodeReport decode(byte[] bytes) {
+        Unpacker in = new Unpacker(ByteBuffer.wrap(bytes));
+        Map<Integer, Traffic> traffic = new HashMap<>();
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            traffic.put(in.nextInt(), new Traffic((double) in.nextLong(), (double) in.nextLong()));
+        }
+        Map<String, Presence> groups = new HashMap<>();
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            groups.put(
+                    in.nextText(),
+                    new Presence(
+                            in.nextList(() -> new Member(in.nextText(), in.nextText())), in.nextList(in::nextText)));
+        }
+        return new NodeReport(traffic, groups);
+    }
+}

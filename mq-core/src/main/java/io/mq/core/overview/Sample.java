@@ -1,0 +1,78 @@
+package io.mq.core.overview;
+
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Topic;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Topics, groups and nodes at one moment.
+ *
+ * @param rates through all nodes, by the topic's id
+ */
+public record Sample(
+        Instant time,
+        Gauges.Self self,
+        List<Gauges.TopicReading> topics,
+        Map<Integer, Traffic> rates,
+        List<GroupSample> groups,
+        List<ClusterDescription.Node> nodes,
+        List<ClusterDescription.Shard> shards) {
+
+    /** The groups of a topic, summed up. */
+    public record Readers(int groups, long lag, long dead) {
+        public static final Readers NONE = new Readers(0, 0, 0);
+
+        private Readers plus(Readers other) {
+            return new Readers(groups + other.groups, lag + other.lag, dead + other.dead);
+        }
+    }
+
+    /** What somebody may see of it. */
+    public Sample restrictedTo(Predicate<String> seesTopic, Predicate<String> seesGroup, boolean seesCluster) {
+        return new Sample(
+                time,
+                seesCluster ? self : new Gauges.Self(self.nodeId(), self.version(), self.isServing(), List.of()),
+                topics.stream()
+                        .filter(each -> seesTopic.test(each.topic().name()))
+                        .toList(),
+                rates,
+                groups.stream().filter(each -> seesGroup.test(each.name())).toList(),
+                seesCluster ? nodes : List.of(),
+                seesCluster ? shards : List.of());
+    }
+
+    public Traffic rateOf(Topic topic) {
+        return rates.getOrDefault(topic.id(), Traffic.NONE);
+    }
+
+    /** Those that read a topic, with their figures of it alone. */
+    public List<GroupSample> groupsOf(String topic) {
+        return groups.stream()
+                .filter(group -> group.topics().contains(topic))
+                .map(group -> group.in(topic))
+                .toList();
+    }
+
+    public Optional<GroupSample> findGroup(String name) {
+        return groups.stream().filter(group -> group.name().equals(name)).findAny();
+    }
+
+    /** By the topic's name; one without groups is left out. */
+    public Map<String, Readers> readers() {
+        Map<String, Readers> readers = new HashMap<>();
+        for (GroupSample group : groups) {
+            group.lagByTopic()
+                    .forEach((topic, lag) -> readers.merge(topic, new Readers(1, lag.messages(), 0), Readers::plus));
+            group.queues()
+                    .forEach(queue -> readers.merge(
+                            queue.topic(), new Readers(0, 0, queue.count(DeliveryState.DEAD)), Readers::plus));
+        }
+        return readers;
+    }
+}

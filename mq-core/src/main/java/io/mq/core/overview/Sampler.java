@@ -1,0 +1,166 @@
+package io.mq.core.overview;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.overview.Gauges.GroupReading;
+import io.mq.core.overview.Gauges.PartitionReading;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+
+/**
+ * Takes a sample for each step of the {@link Timeline}, and in between only when somebody asks.
+ *
+ * <p>Safe for use by any thread; nothing here waits. All that changes is confined to the executor's one thread.
+ */
+public final class Sampler {
+    /** Rates are averages over at least so long: a little less than the 2 s at which a console asks. */
+    private static final Duration BEAT = Duration.ofMillis(1500);
+
+    /** The same where other nodes have to be asked for it. */
+    private static final Duration CLUSTER_BEAT = Duration.ofSeconds(5);
+
+    /** A sample of so few partitions, of topics and of groups, costs no more than the request for it. */
+    private static final int ALWAYS_FRESH_MAX = 500;
+
+    /** A larger one serves for so long for each partition, which is several hundred times what it costs. */
+    private static final Duration REUSE_PER_PARTITION = Duration.ofMillis(2);
+
+    private static final Duration REUSE_MAX = Duration.ofSeconds(10);
+
+    private final Gauges gauges;
+    private final Executor executor;
+    private final InstantSource clock;
+    private final LongSupplier nanoClock;
+    private final Timeline timeline;
+
+    private Counts atBeat;
+    private Counts atStep;
+
+    /** Trends compare with this, so they span one step to two. */
+    private Counts atStepBefore;
+
+    private Counts.Rates rates = Counts.Rates.NONE;
+
+    /** Null before the first sample, like {@link #last}. */
+    private Gauges.Gathered gathered;
+
+    private Taken last;
+
+    private record Taken(Sample sample, Counts counts, Set<String> groupNames, long goodUntilNanos) {}
+
+    /** @param executor has one thread, which nobody interrupts */
+    public Sampler(String nodeId, Gauges gauges, Executor executor, InstantSource clock, LongSupplier nanoClock) {
+        this.gauges = gauges;
+        this.executor = executor;
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.timeline = new Timeline(Instant.ofEpochMilli(clock.millis()));
+        this.atBeat = new Counts(nanoClock.getAsLong(), Map.of(nodeId, Map.of()), Map.of());
+        this.atStep = atBeat;
+        this.atStepBefore = atBeat;
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    /** A sample with all groups that there are now. Its figures are up to 10 s old where there are many. */
+    public CompletableFuture<Sample> current() {
+        long askedNanos = nanoClock.getAsLong();
+        try {
+            return CompletableFuture.supplyAsync(() -> sampleFor(askedNanos), executor);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    BrokerException.shuttingDown("ask elsewhere or wait for its restart"));
+        }
+    }
+
+    private Sample sampleFor(long askedNanos) {
+        if (last == null
+                || askedNanos - last.goodUntilNanos >= 0
+                || gauges.topicCount() != last.sample.topics().size()
+                || !gauges.groupNames().equals(last.groupNames)) {
+            take(last == null);
+        }
+        return last.sample;
+    }
+
+    /** To be called on the executor's thread, once in each {@link Timeline#STEP}. */
+    public void step() {
+        take(true);
+        timeline.add(last.sample, last.counts.since(atStep));
+        atStepBefore = atStep;
+        atStep = last.counts;
+    }
+
+    private void take(boolean mustGather) {
+        Duration beat = gathered != null && gathered.nodes().size() > 1 ? CLUSTER_BEAT : BEAT;
+        long nanos = nanoClock.getAsLong();
+        boolean isBeat = nanos - atBeat.nanos() >= beat.toNanos();
+        Gauges.Self self = gauges.self();
+        Map<String, Map<Integer, Traffic>> traffic = new HashMap<>(Map.of(self.nodeId(), gauges.traffic()));
+        if (isBeat || mustGather) {
+            gathered = gauges.gather();
+        }
+        gathered.reports().forEach((node, report) -> traffic.put(node, report.traffic()));
+        Set<String> names = gauges.groupNames();
+        List<GroupReading> groups = gauges.groups(names);
+        Counts counts = new Counts(nanos, traffic, partitionsOf(groups));
+        if (isBeat) {
+            rates = counts.since(atBeat);
+            atBeat = counts;
+        }
+        Sample sample = new Sample(
+                Instant.ofEpochMilli(clock.millis()),
+                self,
+                gauges.topics(),
+                rates.topics(),
+                groups.stream().map(this::sampleOf).toList(),
+                gathered.nodes(),
+                gathered.shards());
+        last = new Taken(sample, counts, names, nanos + reuseNanos(sample, counts));
+    }
+
+    private static Map<Counts.Key, PartitionReading> partitionsOf(List<GroupReading> groups) {
+        Map<Counts.Key, PartitionReading> partitions = new HashMap<>();
+        groups.forEach(group -> group.partitions().forEach(each -> partitions.put(Counts.Key.of(group, each), each)));
+        return partitions;
+    }
+
+    private static long reuseNanos(Sample sample, Counts counts) {
+        long partitions = counts.partitions().size()
+                + sample.topics().stream()
+                        .mapToLong(each -> each.topic().partitions())
+                        .sum();
+        return partitions <= ALWAYS_FRESH_MAX
+                ? 0
+                : Math.min(REUSE_MAX.toNanos(), partitions * REUSE_PER_PARTITION.toNanos());
+    }
+
+    private GroupSample sampleOf(GroupReading group) {
+        NodeReport.Presence presence = group.presence();
+        for (NodeReport report : gathered.reports().values()) {
+            presence = report.groups().getOrDefault(group.name(), presence);
+        }
+        List<GroupSample.Partition> partitions =
+                new ArrayList<>(group.partitions().size());
+        for (PartitionReading now : group.partitions()) {
+            Counts.Key key = Counts.Key.of(group, now);
+            PartitionReading before = atStepBefore
+                    .partitions()
+                    .getOrDefault(key, atStep.partitions().getOrDefault(key, now));
+            partitions.add(
+                    new GroupSample.Partition(now, before, rates.consumed().getOrDefault(key, 0.0)));
+        }
+        return new GroupSample(group.name(), group.kind(), presence, partitions, group.queues());
+    }
+}

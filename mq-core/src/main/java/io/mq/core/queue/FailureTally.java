@@ -1,0 +1,55 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Cause;
+import io.mq.core.backlog.Item;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Dead or parked messages, counted by why they have failed. One thread at a time. */
+public final class FailureTally {
+    /** Reasons with an id in them are all different. Those that come after so many count in the total alone. */
+    private static final int COUNTED_MAX = 2_000;
+
+    private static final int SHOWN_MAX = 100;
+
+    private final Map<Why, Row> rows = new LinkedHashMap<>();
+    private long total;
+
+    /** @param cause empty for messages that their consumer has parked */
+    public record Why(Optional<Cause> cause, String reason) {}
+
+    public record Row(Why why, long count, long firstMillis, long lastMillis) {
+        private Row plus(Row other) {
+            return new Row(
+                    why,
+                    count + other.count,
+                    Math.min(firstMillis, other.firstMillis),
+                    Math.max(lastMillis, other.lastMillis));
+        }
+    }
+
+    FailureTally() {}
+
+    void add(Item item, String reason) {
+        total++;
+        Why why = new Why(item.notes().cause(), reason);
+        if (rows.size() < COUNTED_MAX || rows.containsKey(why)) {
+            rows.merge(why, new Row(why, 1, item.time(), item.time()), Row::plus);
+        }
+    }
+
+    /** The most frequent, those first. */
+    public List<Row> rows() {
+        return rows.values().stream()
+                .sorted(Comparator.comparingLong(Row::count).reversed())
+                .limit(SHOWN_MAX)
+                .toList();
+    }
+
+    public long total() {
+        return total;
+    }
+}

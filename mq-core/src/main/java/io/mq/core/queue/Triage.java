@@ -1,0 +1,123 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.DeliveryState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Deals with all dead or parked messages of a queue that have failed in one way. It works in steps, so a failure may
+ * leave a part done; asking again does the rest.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+public final class Triage {
+    /** After so many, a delivery thread serves others. Each may mean reading its dead letter. */
+    private static final int STEP_MESSAGES = 128;
+
+    private final QueueContext context;
+    private final QueueOperations operations;
+    private final String topic;
+    private final String group;
+
+    Triage(QueueContext context, QueueOperations operations, String topic, String group) {
+        this.context = context;
+        this.operations = operations;
+        this.topic = topic;
+        this.group = group;
+    }
+
+    public CompletableFuture<FailureTally> tally(DeliveryState state) {
+        FailureTally tally = new FailureTally();
+        return visitAll(
+                        state,
+                        (backlog, item) -> tally.add(item, context.records().reasonOf(item)))
+                .thenApply(done -> tally);
+    }
+
+    /**
+     * Gives messages up, and answers how many.
+     *
+     * @param expected how many there must be, or nothing is done
+     */
+    public CompletableFuture<Integer> discard(
+            DeliveryState state, FailureFilter filter, Optional<Integer> expected, boolean isDryRun) {
+        return select(state, filter).thenCompose(messages -> {
+            if (expected.isPresent() && expected.get() != messages.size()) {
+                throw Bounds.invalid(
+                        "expected",
+                        "is %d, but %d match now; nothing was discarded, look at them again"
+                                .formatted(expected.get(), messages.size()));
+            }
+            return isDryRun ? CompletableFuture.completedFuture(messages.size()) : skip(messages);
+        });
+    }
+
+    private CompletableFuture<Integer> skip(List<MessagePlace> messages) {
+        CompletableFuture<Integer> skipped = CompletableFuture.completedFuture(0);
+        for (List<MessagePlace> part : partsOf(messages)) {
+            skipped = skipped.thenCompose(
+                    before -> operations.skip(topic, group, part).thenApply(more -> before + more));
+        }
+        return skipped;
+    }
+
+    /** Redrives dead messages as one job. Where none matches, the job stays as it is. */
+    public CompletableFuture<RedriveProgress> redrive(FailureFilter filter, int perSecond) {
+        return select(DeliveryState.DEAD, filter).thenCompose(messages -> {
+            CompletableFuture<RedriveProgress> progress =
+                    operations.redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW));
+            List<List<MessagePlace>> parts = partsOf(messages);
+            for (int i = 0; i < parts.size(); i++) {
+                RedriveRequest request = new RedriveRequest(RedriveRequest.Action.START, parts.get(i), perSecond);
+                boolean continues = i > 0;
+                progress = progress.thenCompose(before -> operations.redrive(topic, group, request, continues));
+            }
+            return progress;
+        });
+    }
+
+    private static List<List<MessagePlace>> partsOf(List<MessagePlace> messages) {
+        return IntStream.iterate(0, from -> from < messages.size(), from -> from + QueueContext.MESSAGES_MAX)
+                .mapToObj(from -> messages.subList(from, Math.min(messages.size(), from + QueueContext.MESSAGES_MAX)))
+                .toList();
+    }
+
+    private CompletableFuture<List<MessagePlace>> select(DeliveryState state, FailureFilter filter) {
+        List<MessagePlace> selected = new ArrayList<>();
+        return visitAll(state, (backlog, item) -> {
+                    if (filter.admits(item, () -> context.records().reasonOf(item))) {
+                        selected.add(new MessagePlace(backlog.id().partition().partition(), item.offset()));
+                    }
+                })
+                .thenApply(done -> selected);
+    }
+
+    private CompletableFuture<Void> visitAll(DeliveryState state, BiConsumer<Backlog, Item> visitor) {
+        return context.upToDate(group, topic).thenCompose(found -> {
+            CompletableFuture<Void> visited = CompletableFuture.completedFuture(null);
+            for (Backlog backlog : context.state().backlogs(group, found)) {
+                visited = visited.thenCompose(done -> visit(backlog, state, 0, visitor));
+            }
+            return visited;
+        });
+    }
+
+    private CompletableFuture<Void> visit(
+            Backlog backlog, DeliveryState state, long fromOffset, BiConsumer<Backlog, Item> visitor) {
+        return context.readAndSubmit(() -> {
+            List<Item> items = Browser.items(backlog, state, fromOffset, STEP_MESSAGES);
+            items.forEach(item -> visitor.accept(backlog, item));
+            return items.size() < STEP_MESSAGES
+                    ? CompletableFuture.completedFuture(null)
+                    : visit(backlog, state, items.get(items.size() - 1).offset() + 1, visitor);
+        });
+    }
+}

@@ -1,0 +1,63 @@
+package io.mq.core.search;
+
+import io.mq.batch.Record;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.Bounds;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a message must have to be found; all of it counts.
+ *
+ * @param headers by name; an empty value stands for any
+ * @param text in payload, key or a header, in any case; empty for all messages
+ */
+public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, String text, Filter filter) {
+
+    /** Bounds the work for each byte that is searched. */
+    private static final int TEXT_CHARS_MAX = 256;
+
+    public Criteria {
+        if (text.length() > TEXT_CHARS_MAX) {
+            throw Bounds.invalid("text", "must have at most %d characters".formatted(TEXT_CHARS_MAX));
+        }
+        text = folded(text);
+    }
+
+    /** The lower case of a sigma depends on where the word ends, and the text may be a part of one. */
+    private static String folded(String text) {
+        return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
+    }
+
+    boolean areMetBy(Record record, long appendTimeMillis) {
+        return (key.isEmpty() || key.equals(record.key()))
+                && (headers.isEmpty() || hasHeaders(record))
+                && filter.matches(record, appendTimeMillis, 1)
+                && (text.isEmpty() || hasText(record));
+    }
+
+    private boolean hasHeaders(Record record) {
+        return headers.entrySet().stream()
+                .allMatch(wanted -> record.headers().stream()
+                        .filter(header -> header.name().equals(wanted.getKey()))
+                        .anyMatch(header ->
+                                wanted.getValue().isEmpty() || header.value().equals(wanted.getValue())));
+    }
+
+    private boolean hasText(Record record) {
+        return isIn(record.payload())
+                || record.key().filter(this::isIn).isPresent()
+                || record.headers().stream().anyMatch(header -> isIn(header.name()) || isIn(header.value()));
+    }
+
+    private boolean isIn(ByteBuffer bytes) {
+        return isIn(StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
+    }
+
+    private boolean isIn(String content) {
+        return folded(content).contains(text);
+    }
+}

@@ -1,0 +1,64 @@
+package io.mq.core.search;
+
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Topic;
+import io.mq.core.message.Unpacker;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where a search goes on. The client keeps it, so any node can take the next request.
+ *
+ * @param ranges by partition
+ */
+record Cursor(int topicId, Direction direction, List<Range> ranges) {
+
+    /** @throws BrokerException where the text is no cursor of this topic and direction */
+    static Cursor parse(String text, Topic topic, Direction direction) {
+        return decode(text)
+                .filter(cursor -> cursor.topicId == topic.id()
+                        && cursor.direction == direction
+                        && cursor.ranges.size() <= topic.partitions())
+                .filter(cursor -> cursor.ranges.stream().allMatch(range -> range.from() >= 0))
+                .orElseThrow(() -> Bounds.invalid(
+                        "cursor", "must come from an answer for this topic and order; leave it out to begin anew"));
+    }
+
+    private static Optional<Cursor> decode(String text) {
+        try {
+            Unpacker in = new Unpacker(ByteBuffer.wrap(Base64.getUrlDecoder().decode(text)));
+            return Optional.of(new Cursor(
+                    in.nextInt(),
+                    in.nextFlag() ? Direction.NEWEST : Direction.OLDEST,
+                    in.nextList(() -> new Range(in.nextLong(), in.nextLong()))));
+        } catch (IllegalArgumentException | ArithmeticException | BufferUnderflowException e) {
+            return Optional.empty();
+        }
+    }
+
+    String text() {
+        ByteBuffer packed = Packer.pack(out -> out.add(topicId)
+                .add(direction == Direction.NEWEST)
+                .addAll(ranges, range -> out.add(range.from()).add(range.to())));
+        return StandardCharsets.US_ASCII
+                .decode(Base64.getUrlEncoder().withoutPadding().encode(packed))
+                .toString();
+    }
+
+    long remaining() {
+        return ranges.stream().mapToLong(Range::size).sum();
+    }
+
+    /** For the messages that come after all of these. */
+    Cursor beyond() {
+        return new Cursor(
+                topicId,
+                Direction.OLDEST,
+                ranges.stream().map(range -> new Range(range.to(), range.to())).toList());
+    }
+}

@@ -1,0 +1,20 @@
+package io.mq.core.search;
+
+import io.mq.batch.Record;
+import io.mq.core.message.Place;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one request has found.
+ *
+ * @param scanned messages that it has looked at
+ * @param remaining messages that have yet to be looked at
+ * @param cursor to go on with; empty at the end of a search
+ */
+public record Findings(List<Hit> hits, long scanned, long remaining, Optional<String> cursor) {
+
+    /** @param payloadBytes as it is stored; the record may have fewer */
+    public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {}
+}

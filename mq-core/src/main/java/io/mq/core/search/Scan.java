@@ -1,0 +1,157 @@
+package io.mq.core.search;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.delivery.BatchRecords;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.Sieve;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.stream.IntStream;
+
+/** The work of one request: merges partitions by time until it has found or read enough. One thread at a time. */
+final class Scan {
+    /** With {@link #TIME_MAX}, what one request may cost, so that the next one gets its turn. */
+    private static final long SCANNED_BYTES_MAX = 64 << 20;
+
+    private static final Duration TIME_MAX = Duration.ofSeconds(2);
+
+    /** An answer is on the heap several times over while it becomes JSON. */
+    private static final long FOUND_BYTES_MAX = 2 << 20;
+
+    /** What all partitions together read ahead. */
+    private static final int AHEAD_BYTES_MAX = 4 << 20;
+
+    /** Larger reads are no faster. */
+    private static final int READ_BYTES_MAX = 128 << 10;
+
+    private final StateView state;
+    private final DeliveryContext context;
+    private final Topic topic;
+    private final Query query;
+    private final List<Findings.Hit> hits = new ArrayList<>();
+    private long scanned;
+    private long scannedBytes;
+    private long foundBytes;
+    private long spentNanos;
+
+    Scan(StateView state, DeliveryContext context, Topic topic, Query query) {
+        this.state = state;
+        this.context = context;
+        this.topic = topic;
+        this.query = query;
+    }
+
+    List<Findings.Hit> hits() {
+        return hits;
+    }
+
+    long scanned() {
+        return scanned;
+    }
+
+    boolean isSpent() {
+        return scannedBytes >= SCANNED_BYTES_MAX || spentNanos >= TIME_MAX.toNanos();
+    }
+
+    private boolean isFull() {
+        return hits.size() >= query.messagesMax() || foundBytes >= FOUND_BYTES_MAX;
+    }
+
+    /** Looks at one batch at the least, where there is one, and answers what is left. */
+    Cursor advance(Cursor cursor) {
+        long beginNanos = context.nanoClock().getAsLong() - spentNanos;
+        Sieve sieve = Sieve.of(state, topic, "", context.clock().millis());
+        List<PartitionWalk> walks = IntStream.range(0, cursor.ranges().size())
+                .mapToObj(partition -> walk(cursor, partition))
+                .toList();
+        PriorityQueue<PartitionWalk> turns = new PriorityQueue<>(
+                Comparator.comparingLong(PartitionWalk::rank).thenComparing(PartitionWalk::partition));
+        walks.stream().filter(PartitionWalk::tryRank).forEach(turns::add);
+        while (!turns.isEmpty() && !isFull() && !isSpent()) {
+            PartitionWalk walk = turns.remove();
+            try {
+                walk.takeBatch().ifPresent(batch -> look(walk, batch, sieve));
+            } catch (IOException e) {
+                throw context.unreadable(e);
+            }
+            if (walk.tryRank()) {
+                turns.add(walk);
+            }
+            spentNanos = context.nanoClock().getAsLong() - beginNanos;
+        }
+        return new Cursor(
+                topic.id(),
+                cursor.direction(),
+                walks.stream().map(PartitionWalk::rest).toList());
+    }
+
+    private PartitionWalk walk(Cursor cursor, int partition) {
+        PartitionId id = topic.partition(partition);
+        Range range = cursor.ranges().get(partition);
+        return new PartitionWalk(
+                id,
+                state.requireLog(topic, id),
+                context.opener(),
+                cursor.direction(),
+                query.covers(partition) ? range : new Range(range.to(), range.to()),
+                Math.min(READ_BYTES_MAX, AHEAD_BYTES_MAX / cursor.ranges().size()));
+    }
+
+    private void look(PartitionWalk walk, RecordBatch batch, Sieve sieve) {
+        scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
+        List<ByteBuffer> records = BatchRecords.of(topic, walk.partition(), batch);
+        while (walk.isWithin(batch) && !isFull()) {
+            long offset = walk.takeOffset();
+            scanned++;
+            if (!records.isEmpty()) {
+                look(
+                        new Place(walk.partition(), offset),
+                        batch,
+                        records.get((int) (offset - batch.baseOffset())),
+                        sieve);
+            }
+        }
+    }
+
+    private void look(Place place, RecordBatch batch, ByteBuffer encoded, Sieve sieve) {
+        try {
+            RecordCodec.requireReadable(encoded.duplicate());
+            Record record = RecordCodec.decode(encoded);
+            if (query.criteria().areMetBy(record, batch.appendTimeMillis()) && sieve.admits(batch, encoded, 1)) {
+                keep(place, batch, record);
+            }
+        } catch (InvalidBatchException e) {
+            BatchRecords.unreadable(topic, place.log(), place.offset(), place.offset(), e);
+        }
+    }
+
+    /** A hit is a copy, so that a small record does not keep its whole batch on the heap. */
+    private void keep(Place place, RecordBatch batch, Record record) {
+        int payloadBytes = record.payload().remaining();
+        Record kept = new Record(
+                record.key().map(key -> copy(key, key.remaining())),
+                copy(record.payload(), Math.min(payloadBytes, query.payloadBytesMax())),
+                record.headers());
+        hits.add(new Findings.Hit(place, Instant.ofEpochMilli(batch.appendTimeMillis()), kept, payloadBytes));
+        foundBytes += kept.sizeInBytes();
+    }
+
+    private static ByteBuffer copy(ByteBuffer bytes, int length) {
+        return ByteBuffer.allocate(length)
+                .put(bytes.slice(bytes.position(), length))
+                .flip();
+    }
+}

@@ -1,0 +1,181 @@
+package io.mq.core.search;
+
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.StateView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Searches topics and follows their ends. Each request sees all that any node has acknowledged before it.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+public final class Searches {
+    /** Running and waiting. With two threads, the last one is answered after 16 s at worst. */
+    private static final int SEARCHES_MAX = 16;
+
+    /** Far more than people watch, since the tail of a client that has gone stays until its wait ends. */
+    private static final int TAILS_MAX = 128;
+
+    /** A tail looks at the partitions' ends so often. Being woken would cost each append something. */
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+    private final StateView state;
+    private final DeliveryContext context;
+    private final Supplier<CompletableFuture<Void>> caughtUp;
+    private final Executor searching;
+    private final ScheduledExecutorService tailing;
+    private final Semaphore searchRoom = new Semaphore(SEARCHES_MAX);
+    private final Semaphore tailRoom = new Semaphore(TAILS_MAX);
+    private volatile boolean isDraining;
+
+    /** The threads of both executors wait for the disk, and must not be interrupted. */
+    public Searches(
+            StateView state,
+            DeliveryContext context,
+            Supplier<CompletableFuture<Void>> caughtUp,
+            Executor searching,
+            ScheduledExecutorService tailing) {
+        this.state = state;
+        this.context = context;
+        this.caughtUp = caughtUp;
+        this.searching = searching;
+        this.tailing = tailing;
+    }
+
+    /** Searches what was stored at the first request. An answer may be empty and have a cursor. */
+    public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
+        return admit(searchRoom, searching, query, topic -> {
+            Scan scan = new Scan(state, context, topic, query);
+            Cursor rest = scan.advance(
+                    query.cursor().isEmpty()
+                            ? begin(topic, window, direction)
+                            : Cursor.parse(query.cursor(), topic, direction));
+            return CompletableFuture.completedFuture(new Findings(
+                    scan.hits(),
+                    scan.scanned(),
+                    rest.remaining(),
+                    rest.remaining() == 0 ? Optional.empty() : Optional.of(rest.text())));
+        });
+    }
+
+    /**
+     * Waits for messages behind the query's cursor, or behind the topic's end, and answers them oldest first.
+     *
+     * @param last without a cursor, so many of the newest matches are answered at once
+     */
+    public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
+        if (last > 0 && query.cursor().isEmpty()) {
+            return admit(
+                    searchRoom,
+                    searching,
+                    query,
+                    topic -> CompletableFuture.completedFuture(newest(topic, query.limitedTo(last))));
+        }
+        long deadlineNanos = context.nanoClock().getAsLong() + wait.toNanos();
+        return admit(
+                tailRoom,
+                tailing,
+                query,
+                topic -> follow(
+                        topic,
+                        new Scan(state, context, topic, query),
+                        query.cursor().isEmpty()
+                                ? begin(topic, Window.ALL, Direction.OLDEST).beyond()
+                                : Cursor.parse(query.cursor(), topic, Direction.OLDEST),
+                        deadlineNanos));
+    }
+
+    /** Answers the tails that wait, and takes no more requests. */
+    public void drain() {
+        isDraining = true;
+    }
+
+    private CompletableFuture<Findings> admit(
+            Semaphore room, Executor executor, Query query, Function<Topic, CompletableFuture<Findings>> work) {
+        requireServing();
+        CompletableFuture<Void> upToDate = caughtUp.get();
+        if (!room.tryAcquire()) {
+            throw BrokerException.of(Reason.BROKER_BUSY, "too many searches or tails run at this node; ask again")
+                    .retryAfter(Duration.ofSeconds(1));
+        }
+        return upToDate.thenComposeAsync(done -> work.apply(topicOf(query)), executor)
+                .whenComplete((findings, failure) -> room.release());
+    }
+
+    private void requireServing() {
+        if (isDraining) {
+            throw BrokerException.shuttingDown("go on with the cursor elsewhere, or after its restart");
+        }
+    }
+
+    private Topic topicOf(Query query) {
+        requireServing();
+        Topic topic = state.requireTopic(query.topic());
+        query.partition().ifPresent(partition -> Catalog.require(topic, partition));
+        return topic;
+    }
+
+    private Cursor begin(Topic topic, Window window, Direction direction) {
+        List<Range> ranges = new ArrayList<>();
+        try {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                ranges.add(window.in(state.requireLog(topic, topic.partition(partition))));
+            }
+        } catch (IOException e) {
+            throw context.unreadable(e);
+        }
+        return new Cursor(topic.id(), direction, ranges);
+    }
+
+    private Findings newest(Topic topic, Query query) {
+        Cursor stored = begin(topic, Window.ALL, Direction.NEWEST);
+        Scan scan = new Scan(state, context, topic, query);
+        scan.advance(stored);
+        List<Findings.Hit> hits = new ArrayList<>(scan.hits());
+        Collections.reverse(hits);
+        return new Findings(hits, scan.scanned(), 0, Optional.of(stored.beyond().text()));
+    }
+
+    private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {
+        Cursor rest = scan.advance(toEnds(state.topic(topic.id()).orElse(topic), from));
+        if (!scan.hits().isEmpty()
+                || scan.isSpent()
+                || isDraining
+                || context.nanoClock().getAsLong() - deadlineNanos >= 0) {
+            return CompletableFuture.completedFuture(
+                    new Findings(scan.hits(), scan.scanned(), rest.remaining(), Optional.of(rest.text())));
+        }
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        var unused = tailing.schedule(() -> pause.complete(null), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
+        return pause.thenCompose(over -> follow(topic, scan, rest, deadlineNanos));
+    }
+
+    /** A partition that was added meanwhile is read from its start. */
+    private Cursor toEnds(Topic topic, Cursor cursor) {
+        List<Range> ranges = new ArrayList<>();
+        for (int partition = 0; partition < topic.partitions(); partition++) {
+            long from = partition < cursor.ranges().size()
+                    ? cursor.ranges().get(partition).from()
+                    : 0;
+            ranges.add(new Range(
+                    from, state.requireLog(topic, topic.partition(partition)).end()));
+        }
+        return new Cursor(topic.id(), Direction.OLDEST, ranges);
+    }
+}

@@ -1,0 +1,77 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.TopicDescription;
+import io.mq.core.overview.Sample;
+import io.mq.core.overview.Timeline;
+import io.mq.core.search.Direction;
+import io.mq.core.search.Findings;
+import io.mq.core.search.Query;
+import io.mq.core.search.Window;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Figures, searches and tails as one caller has them: the part of a {@link Session} that only looks. */
+public final class WatchSession {
+    private final Session session;
+    private final Broker broker;
+    private final Grant grant;
+
+    WatchSession(Session session, Broker broker) {
+        this.session = session;
+        this.broker = broker;
+        this.grant = session.grant();
+    }
+
+    /** With only what the caller may see, so that no total tells of the rest. */
+    public CompletableFuture<Sample> sample() {
+        grant.requireUser();
+        return broker.sampler()
+                .current()
+                .thenApply(sample -> sample.restrictedTo(
+                        topic -> grant.sees(Kind.TOPIC, topic),
+                        group -> grant.sees(Kind.GROUP, group),
+                        session.seesCluster()));
+    }
+
+    /** Of all topics that the caller may see, together. */
+    public Timeline.Series history() {
+        return broker.sampler()
+                .timeline()
+                .ofTopics(session.topics().stream().map(TopicDescription::topic).toList());
+    }
+
+    public Timeline.Series historyOfTopic(String name) {
+        return broker.sampler()
+                .timeline()
+                .ofTopics(List.of(session.describeTopic(name).topic()));
+    }
+
+    public Timeline.Series historyOfGroup(String name) {
+        return broker.sampler().timeline().ofGroup(session.describeGroup(name).group());
+    }
+
+    public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
+        return read(query, () -> broker.searches().search(query, window, direction));
+    }
+
+    /** As {@link io.mq.core.search.Searches#tail}. */
+    public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
+        return read(query, () -> broker.searches().tail(query, last, wait));
+    }
+
+    private CompletableFuture<Findings> read(Query query, Supplier<CompletableFuture<Findings>> reading) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, query.topic());
+        session.requireRoomToConsume();
+        return reading.get().thenApply(findings -> {
+            // The right may have gone while the request waited.
+            grant.require(Operation.CONSUME, Kind.TOPIC, query.topic());
+            findings.hits().forEach(hit -> session.consumed(1, hit.record().sizeInBytes()));
+            return findings;
+        });
+    }
+}

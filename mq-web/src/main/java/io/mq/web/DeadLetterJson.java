@@ -1,0 +1,75 @@
+package io.mq.web;
+
+import io.mq.core.backlog.Cause;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.FailureTally;
+import io.mq.core.queue.QueueFigures;
+import io.mq.web.request.Within;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Dead and parked messages taken together, in JSON. */
+final class DeadLetterJson {
+    private DeadLetterJson() {}
+
+    /** @param text null or empty for dead */
+    static DeliveryState state(String text) {
+        return Words.find("state", text, new DeliveryState[] {DeliveryState.DEAD, DeliveryState.PARKED})
+                .orElse(DeliveryState.DEAD);
+    }
+
+    /** Either may be null. An empty cause is refused: a variable that was not set must not pick all messages. */
+    static FailureFilter filter(String cause, String reason) {
+        return new FailureFilter(
+                Optional.ofNullable(cause).map(text -> Words.read("cause", text, Cause.values())),
+                Optional.ofNullable(reason));
+    }
+
+    public record DeadLetterQueue(String topic, String group, long dead, long parked, QueueJson.RedriveJob redrive) {
+        static DeadLetterQueue of(String group, QueueFigures queue) {
+            return new DeadLetterQueue(
+                    queue.topic(),
+                    group,
+                    queue.count(DeliveryState.DEAD),
+                    queue.count(DeliveryState.PARKED),
+                    QueueJson.RedriveJob.of(queue.redrive()));
+        }
+    }
+
+    /** @param nextPageToken missing on the last page */
+    public record DeadLetterQueueList(List<DeadLetterQueue> queues, int total, String nextPageToken) {}
+
+    public record FailureReason(String cause, String reason, long count, String firstAt, String lastAt) {
+        static FailureReason of(FailureTally.Row row) {
+            return new FailureReason(
+                    row.why().cause().map(Words::of).orElse(null),
+                    row.why().reason(),
+                    row.count(),
+                    Instant.ofEpochMilli(row.firstMillis()).toString(),
+                    Instant.ofEpochMilli(row.lastMillis()).toString());
+        }
+    }
+
+    /** @param other messages that are in no row */
+    public record FailureReasonList(List<FailureReason> reasons, long total, long other) {
+        static FailureReasonList of(FailureTally tally) {
+            List<FailureReason> rows =
+                    tally.rows().stream().map(FailureReason::of).toList();
+            return new FailureReasonList(
+                    rows,
+                    tally.total(),
+                    tally.total()
+                            - rows.stream().mapToLong(FailureReason::count).sum());
+        }
+    }
+
+    /** @param expected how many must match, or nothing is done */
+    public record Discard(
+            String state,
+            String cause,
+            String reason,
+            @Within(min = 0) Integer expected,
+            Boolean dryRun) {}
+}

@@ -1,0 +1,69 @@
+package io.mq.web;
+
+import io.mq.core.broker.Page;
+import io.mq.core.broker.Ranking;
+import io.mq.web.request.Field;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.QueryParam;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/** How the lists of topics and groups are searched, sorted and paged. */
+public class ListParameters {
+    private static final String BY_NAME = "name";
+
+    @QueryParam("prefix")
+    @DefaultValue("")
+    private String prefix;
+
+    @QueryParam("search")
+    @DefaultValue("")
+    private String search;
+
+    @QueryParam("sort")
+    @DefaultValue("")
+    private String sort;
+
+    @QueryParam("order")
+    @DefaultValue("")
+    private String order;
+
+    @QueryParam("pageToken")
+    @DefaultValue("")
+    private String pageToken;
+
+    @QueryParam("pageSize")
+    @DefaultValue("0")
+    private Integer pageSize;
+
+    private enum Order {
+        ASC,
+        DESC
+    }
+
+    boolean admits(String name) {
+        return name.startsWith(prefix)
+                && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
+    }
+
+    /** @param figures by which the rows can be sorted, under the names of their members */
+    <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> figures) {
+        Optional<ToDoubleFunction<T>> figure = Optional.ofNullable(figures.get(sort));
+        if (figure.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {
+            throw Field.invalid(
+                    "sort",
+                    "must be one of %s, %s, found %s"
+                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(figures.keySet())), Field.shown(sort)));
+        }
+        boolean isDescending = Words.find("order", order, Order.values())
+                .map(Order.DESC::equals)
+                .orElse(figure.isPresent());
+        return Page.ranked(
+                rows, new Ranking<>(nameOf, figure, isDescending), new Page.Request(prefix, pageToken, pageSize));
+    }
+}

@@ -1,0 +1,58 @@
+package io.mq.web;
+
+import io.mq.core.session.Session;
+import io.mq.core.session.WatchSession;
+import io.mq.web.OverviewJson.History;
+import io.mq.web.OverviewJson.Overview;
+import io.mq.web.request.Field;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.sse.Sse;
+import jakarta.ws.rs.sse.SseEventSink;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/** How everything is doing. Each node answers by itself, since that matters most when no node leads. */
+@Path("/")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class OverviewResource {
+    @Inject
+    private Session session;
+
+    @GET
+    @Path("overview")
+    public CompletionStage<Overview> overview(@QueryParam("history") @DefaultValue("false") Boolean withHistory) {
+        History history = withHistory ? History.of(session.watch().history()) : null;
+        return Answers.apart(session.watch().sample(), sample -> Overview.of(sample, history));
+    }
+
+    @GET
+    @Path("history")
+    public History history(
+            @QueryParam("topic") @DefaultValue("") String topic, @QueryParam("group") @DefaultValue("") String group) {
+        WatchSession watch = session.watch();
+        if (group.isEmpty()) {
+            return History.of(topic.isEmpty() ? watch.history() : watch.historyOfTopic(topic));
+        }
+        if (!topic.isEmpty()) {
+            throw Field.invalid("topic", "and group are both there; give one of them");
+        }
+        return History.of(watch.historyOfGroup(group));
+    }
+
+    @GET
+    @Path("events")
+    @Produces(MediaType.SERVER_SENT_EVENTS)
+    public void events(@QueryParam("count") @Within(min = 1) Long count, @Context SseEventSink sink, @Context Sse sse) {
+        new EventStream(session.watch(), sink, sse).start(Objects.requireNonNullElse(count, Long.MAX_VALUE));
+    }
+}

@@ -1,0 +1,50 @@
+package io.mq.web;
+
+import io.mq.core.message.MessageId;
+import io.mq.core.search.Findings;
+import java.util.List;
+import java.util.Map;
+
+/** What searches and tails find, in JSON. */
+final class SearchJson {
+    private SearchJson() {}
+
+    /** @param payloadBytes of the whole payload */
+    public record FoundMessage(
+            int partition,
+            long offset,
+            String messageId,
+            String timestamp,
+            String key,
+            String payload,
+            Map<String, String> headers,
+            int payloadBytes,
+            boolean truncated) {
+        static FoundMessage of(Findings.Hit hit, Encoding encoding) {
+            MessageJson.Content content = MessageJson.Content.of(hit.record(), encoding);
+            return new FoundMessage(
+                    hit.place().log().partition(),
+                    hit.place().offset(),
+                    MessageId.of(hit.place().log(), hit.place().offset()),
+                    hit.appendTime().toString(),
+                    content.key(),
+                    content.payload(),
+                    content.headers(),
+                    hit.payloadBytes(),
+                    hit.record().payload().remaining() < hit.payloadBytes());
+        }
+    }
+
+    /** @param cursor missing at the end of a search */
+    public record FoundMessages(List<FoundMessage> messages, long scanned, long remaining, String cursor) {
+        static FoundMessages of(Findings findings, Encoding encoding) {
+            return new FoundMessages(
+                    findings.hits().stream()
+                            .map(hit -> FoundMessage.of(hit, encoding))
+                            .toList(),
+                    findings.scanned(),
+                    findings.remaining(),
+                    findings.cursor().orElse(null));
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.mq.web;
+
+import io.mq.core.session.Session;
+import io.mq.web.SearchJson.FoundMessages;
+import io.mq.web.request.FreeParameters;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** Follows the ends of all partitions of a topic. A request that waits holds no thread. */
+@Path("topics/{topic}/tail")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class TailResource {
+    @Inject
+    private Session session;
+
+    @GET
+    @FreeParameters(PublishResource.HEADER_PARAMETER)
+    public CompletionStage<FoundMessages> tail(
+            @PathParam("topic") String topic,
+            @QueryParam("last") @DefaultValue("0") @Within(min = 0, max = 1000) Integer last,
+            @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = 30_000) Duration wait,
+            @BeanParam SearchParameters asked) {
+        return asked.answer(session.watch().tail(asked.toQuery(topic), last, wait));
+    }
+}
