@@ -10,11 +10,15 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HttpMethod;
+import jakarta.ws.rs.NotAllowedException;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Request;
+import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.sse.Sse;
 import jakarta.ws.rs.sse.SseEventSink;
 import java.util.Objects;
@@ -52,7 +56,17 @@ public class OverviewResource {
     @GET
     @Path("events")
     @Produces(MediaType.SERVER_SENT_EVENTS)
-    public void events(@QueryParam("count") @Within(min = 1) Long count, @Context SseEventSink sink, @Context Sse sse) {
+    public void events(
+            @QueryParam("count") @Within(min = 1) Long count,
+            @Context SseEventSink sink,
+            @Context Sse sse,
+            @Context Request request) {
+        if (request.getMethod().equals(HttpMethod.HEAD)) {
+            // Nothing would ever be written, so the stream would not notice that its client has gone.
+            throw new NotAllowedException(Response.status(Response.Status.METHOD_NOT_ALLOWED)
+                    .allow(HttpMethod.GET)
+                    .build());
+        }
         new EventStream(session.watch(), sink, sse).start(Objects.requireNonNullElse(count, Long.MAX_VALUE));
     }
 }

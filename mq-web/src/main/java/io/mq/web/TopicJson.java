@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** What is said about topics, in JSON. */
 final class TopicJson {
@@ -104,7 +105,8 @@ final class TopicJson {
             long lag,
             long dead) {
         static List<TopicSummary> all(List<Gauges.TopicReading> topics, Sample sample) {
-            Map<String, Sample.Readers> readers = sample.readers();
+            Map<String, Sample.Readers> readers = sample.readersOf(
+                    topics.stream().map(each -> each.topic().name()).collect(Collectors.toSet()));
             return topics.stream()
                     .map(each -> of(
                             each,

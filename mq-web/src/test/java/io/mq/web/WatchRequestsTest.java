@@ -137,7 +137,8 @@ class WatchRequestsTest extends RequestsThroughFollower {
 
         assertThat(get("/dead-letters?topic=" + name)).contains("'dead':1103");
         assertThat(all("count", get(queue + "/reasons"))).containsExactly("1100", "3");
-        assertThat(all("offset", get(queue + "/messages?reason="))).containsExactly("0", "1", "2");
+        assertThat(all("payload", get(queue + "/messages?reason=&encoding=utf8")))
+                .containsExactly("m0", "m1", "m2");
         assertThat(post("discard", "{'dryRun': true}")).isEqualTo("{'changed':1103}");
         assertThat(post("discard", "{'cause': 'lease_expired'}")).isEqualTo("{'changed':0}");
         assertThat(call(400, "POST " + queue + "/discard", "{'expected': 3}")).contains("1103 match");
@@ -158,5 +159,6 @@ class WatchRequestsTest extends RequestsThroughFollower {
         assertThat(get("/events?count=1"))
                 .startsWith("event: overview\ndata: {")
                 .contains(nodeId);
+        call(405, "HEAD /events", "");
     }
 }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * Creates, alters, deletes and describes topics.
@@ -138,17 +137,17 @@ public final class Topics {
 
     public TopicDescription describe(Topic topic) {
         List<PartitionDescription> partitions = new ArrayList<>(topic.partitions());
+        long scheduled = 0;
         for (int i = 0; i < topic.partitions(); i++) {
             Optional<SegmentLog> log = state.log(topic.partition(i));
             int partition = i;
             log.ifPresent(
                     l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
+            for (Timetable timetable : state.timetables(topic, partition)) {
+                scheduled += timetable.waiting();
+            }
         }
-        long scheduled = IntStream.range(0, topic.partitions())
-                .boxed()
-                .flatMap(partition -> state.timetables(topic, partition).stream())
-                .mapToLong(Timetable::waiting)
-                .sum();
+
         return new TopicDescription(topic, partitions, scheduled);
     }
 

@@ -5,6 +5,7 @@ import io.mq.core.message.GroupRecord;
 import io.mq.core.queue.QueueFigures;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A group as a {@link Sample} has it. */
@@ -37,7 +38,7 @@ public record GroupSample(
     }
 
     /** The group with its figures of one topic alone. */
-    public GroupSample in(String topic) {
+    GroupSample in(String topic) {
         return new GroupSample(
                 name,
                 kind,
@@ -59,11 +60,20 @@ public record GroupSample(
                 .toList();
     }
 
+    boolean readsAny(Set<String> topics) {
+        for (Partition partition : partitions) {
+            if (topics.contains(partition.now.topic())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public long members() {
-        return presence.members().stream()
-                .map(NodeReport.Member::consumerId)
-                .distinct()
-                .count();
+        List<NodeReport.Member> members = presence.members();
+        return members.size() < 2
+                ? members.size()
+                : members.stream().map(NodeReport.Member::consumerId).distinct().count();
     }
 
     public Lag lag() {

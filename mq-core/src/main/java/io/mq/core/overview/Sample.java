@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -54,7 +55,7 @@ public record Sample(
     /** Those that read a topic, with their figures of it alone. */
     public List<GroupSample> groupsOf(String topic) {
         return groups.stream()
-                .filter(group -> group.topics().contains(topic))
+                .filter(group -> group.readsAny(Set.of(topic)))
                 .map(group -> group.in(topic))
                 .toList();
     }
@@ -63,16 +64,20 @@ public record Sample(
         return groups.stream().filter(group -> group.name().equals(name)).findAny();
     }
 
-    /** By the topic's name; one without groups is left out. */
-    public Map<String, Readers> readers() {
+    /** Of some topics, by their names; one without groups is left out. */
+    public Map<String, Readers> readersOf(Set<String> names) {
         Map<String, Readers> readers = new HashMap<>();
         for (GroupSample group : groups) {
-            group.lagByTopic()
-                    .forEach((topic, lag) -> readers.merge(topic, new Readers(1, lag.messages(), 0), Readers::plus));
-            group.queues()
-                    .forEach(queue -> readers.merge(
-                            queue.topic(), new Readers(0, 0, queue.count(DeliveryState.DEAD)), Readers::plus));
+            if (group.readsAny(names)) {
+                group.lagByTopic()
+                        .forEach(
+                                (topic, lag) -> readers.merge(topic, new Readers(1, lag.messages(), 0), Readers::plus));
+                group.queues()
+                        .forEach(queue -> readers.merge(
+                                queue.topic(), new Readers(0, 0, queue.count(DeliveryState.DEAD)), Readers::plus));
+            }
         }
+        readers.keySet().retainAll(names);
         return readers;
     }
 }

@@ -101,9 +101,13 @@ public final class StateView {
 
     /** Empty where the partition was deleted, or has yet to be created. */
     public Optional<SegmentLog> log(PartitionId partition) {
-        return shards.stream()
-                .flatMap(shard -> shard.logs().find(partition).stream())
-                .findFirst();
+        for (ShardState shard : shards) {
+            Optional<SegmentLog> log = shard.logs().find(partition);
+            if (log.isPresent()) {
+                return log;
+            }
+        }
+        return Optional.empty();
     }
 
     /** @throws BrokerException {@link Reason#TOPIC_NOT_FOUND} where the topic has been deleted meanwhile */

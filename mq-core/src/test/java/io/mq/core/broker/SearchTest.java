@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SearchTest {
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -92,8 +92,12 @@ class SearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void pagesHaveEachMatchOnceAndByTimeWhateverTheSizes(long seed) throws IOException {
+    @CsvSource({"1, false, false", "2, true, false", "3, true, true"})
+    void pagesHaveEachMatchOnceAndByTimeWhateverTheSizes(long seed, boolean isFromDisk, boolean isEncrypted)
+            throws IOException {
+        if (isEncrypted) {
+            broker = fixture.set("mq.encryption.master-key", "00".repeat(32)).restart();
+        }
         Random random = new Random(seed);
         List<String> all = new ArrayList<>();
         for (int batch = 0; batch < 80; batch++) {
@@ -106,8 +110,7 @@ class SearchTest {
             }
             publish(random.nextInt(3), records);
         }
-        if (seed > 1) {
-            // Nothing is read from memory then.
+        if (isFromDisk) {
             broker = fixture.restart();
         }
 

@@ -438,7 +438,7 @@ class SessionsTest {
         Sample sample = watch.sample().join();
 
         assertThat(sample.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
-        assertThat(sample.readers()).isEqualTo(Map.of("orders", new Sample.Readers(1, 1, 0)));
+        assertThat(sample.readersOf(Set.of("orders"))).isEqualTo(Map.of("orders", new Sample.Readers(1, 1, 0)));
         assertThat(sample.nodes()).isEmpty();
         assertRefused(Reason.PERMISSION_DENIED, () -> watch.historyOfTopic("other"));
         assertRefused(Reason.PERMISSION_DENIED, () -> watch.historyOfGroup("theirs"));

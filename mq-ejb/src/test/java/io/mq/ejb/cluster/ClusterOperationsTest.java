@@ -4,14 +4,20 @@ import static io.mq.ejb.cluster.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.Broker;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.overview.Attention;
 import io.mq.core.overview.Concern;
+import io.mq.core.overview.GroupSample;
+import io.mq.core.overview.Sample;
 import io.mq.core.overview.Sampler;
 import io.mq.ejb.ratis.ShardStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -23,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -275,12 +282,22 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void followerShowsTheTrafficOfOthersAndWhoIsSilent() throws IOException {
+    void followerShowsTrafficAndMembersOfOthersAndWhoIsSilent() throws IOException {
         String asked = follower();
         Sampler sampler = cluster.node(asked).broker().sampler();
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             cluster.publish("m");
-            assertThat(sampler.current().join().rates().values()).anyMatch(rate -> rate.published() > 0);
+            Broker home = cluster.leader().broker();
+            if (home.status().subscriptions() == 0) {
+                home.consumers()
+                        .subscribe(
+                                new SubscribeRequest(
+                                        "orders", "g", "c", "test", OptionalInt.empty(), StartPosition.EARLIEST),
+                                new RecordingSubscriber());
+            }
+            Sample sample = sampler.current().join();
+            assertThat(sample.rates().values()).anyMatch(rate -> rate.published() > 0);
+            assertThat(sample.groups()).extracting(GroupSample::members).containsExactly(1L);
         });
         String gone = asked.equals("n3") ? "n2" : "n3";
 
