@@ -8,6 +8,7 @@ import io.mq.web.request.Field;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HttpMethod;
@@ -17,7 +18,6 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.Request;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.sse.Sse;
 import jakarta.ws.rs.sse.SseEventSink;
@@ -60,7 +60,8 @@ public class OverviewResource {
             @QueryParam("count") @Within(min = 1) Long count,
             @Context SseEventSink sink,
             @Context Sse sse,
-            @Context Request request) {
+            @Context HttpServletRequest request) {
+        // JAX-RS would say GET for a HEAD too.
         if (request.getMethod().equals(HttpMethod.HEAD)) {
             // Nothing would ever be written, so the stream would not notice that its client has gone.
             throw new NotAllowedException(Response.status(Response.Status.METHOD_NOT_ALLOWED)

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -71,7 +72,7 @@ abstract class RequestsThroughFollower {
         if (!body.isEmpty()) {
             request.header("Content-Type", "application/json");
         }
-        return CLIENT.sendAsync(request.build(), BodyHandlers.ofString());
+        return CLIENT.sendAsync(request.build(), BodyHandlers.ofString()).orTimeout(2, TimeUnit.MINUTES);
     }
 
     /** Bodies have single quotes for double ones, both ways. */

@@ -178,7 +178,7 @@ public final class Grant {
         List<String> names = name.map(List::of).orElseGet(() -> permissions.examples(kind));
         return kind.operations().stream()
                 .filter(operation -> names.stream()
-                        .anyMatch(each -> operation == Operation.DESCRIBE && kind != Kind.CLUSTER
+                        .anyMatch(each -> (operation == Operation.DESCRIBE && kind != Kind.CLUSTER)
                                 ? permissions.allowSight(kind, each)
                                 : permissions.allow(operation, kind, each)))
                 .toList();

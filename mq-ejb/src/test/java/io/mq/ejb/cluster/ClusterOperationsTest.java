@@ -293,7 +293,7 @@ class ClusterOperationsTest {
                         .subscribe(
                                 new SubscribeRequest(
                                         "orders", "g", "c", "test", OptionalInt.empty(), StartPosition.EARLIEST),
-                                new RecordingSubscriber());
+                                RecordingSubscriber.unlimited());
             }
             Sample sample = sampler.current().join();
             assertThat(sample.rates().values()).anyMatch(rate -> rate.published() > 0);
