@@ -16,9 +16,6 @@ import org.glassfish.grizzly.filterchain.FilterChainBuilder;
 import org.glassfish.grizzly.filterchain.FilterChainContext;
 import org.glassfish.grizzly.filterchain.FilterChainEvent;
 import org.glassfish.grizzly.filterchain.NextAction;
-import org.glassfish.grizzly.http.server.NetworkListener;
-import org.glassfish.grizzly.http2.Http2AddOn;
-import org.glassfish.grizzly.http2.Http2ServerFilter;
 import org.glassfish.grizzly.memory.Buffers;
 import org.glassfish.grizzly.nio.transport.TCPNIOTransport;
 import org.glassfish.grizzly.ssl.SSLBaseFilter;
@@ -53,35 +50,8 @@ final class TlsFilter extends SSLBaseFilter {
         }
         // Behind the one that reads from the socket.
         chain.add(1, new TlsFilter(tls, tls.context()));
-        int http2 = chain.indexOfType(Http2ServerFilter.class);
-        if (http2 > 0) {
-            Http2ServerFilter plain = (Http2ServerFilter) chain.get(http2);
-            chain.remove(http2);
-            // This one lets TLS agree on HTTP/2.
-            new Http2AddOn(plain.getConfiguration()).setup(new Secured(transport), chain);
-        }
+        // TLS agrees on no HTTP/2: that of Payara loses requests where a browser sends many at once.
         transport.setProcessor(chain.build());
-    }
-
-    /** What HTTP/2 wants to know. */
-    private static final class Secured extends NetworkListener {
-
-        private final TCPNIOTransport transport;
-
-        Secured(TCPNIOTransport transport) {
-            super("mq-https");
-            this.transport = transport;
-        }
-
-        @Override
-        public TCPNIOTransport getTransport() {
-            return transport;
-        }
-
-        @Override
-        public boolean isSecure() {
-            return true;
-        }
     }
 
     /** Grizzly would have TLS begin before it is known whether it does. */
