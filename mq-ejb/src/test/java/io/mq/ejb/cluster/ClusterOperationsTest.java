@@ -4,12 +4,21 @@ import static io.mq.ejb.cluster.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.Broker;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.overview.Attention;
+import io.mq.core.overview.Concern;
+import io.mq.core.overview.GroupSample;
+import io.mq.core.overview.Sample;
+import io.mq.core.overview.Sampler;
 import io.mq.ejb.ratis.ShardStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +28,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -268,5 +279,34 @@ class ClusterOperationsTest {
             names.add(matcher.group(1));
         }
         return names;
+    }
+
+    @Test
+    void followerShowsTrafficAndMembersOfOthersAndWhoIsSilent() throws IOException {
+        String asked = follower();
+        Sampler sampler = cluster.node(asked).broker().sampler();
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+            cluster.publish("m");
+            Broker home = cluster.leader().broker();
+            if (home.status().subscriptions() == 0) {
+                home.consumers()
+                        .subscribe(
+                                new SubscribeRequest(
+                                        "orders", "g", "c", "test", OptionalInt.empty(), StartPosition.EARLIEST),
+                                RecordingSubscriber.unlimited());
+            }
+            Sample sample = sampler.current().join();
+            assertThat(sample.rates().values()).anyMatch(rate -> rate.published() > 0);
+            assertThat(sample.groups()).extracting(GroupSample::members).containsExactly(1L);
+        });
+        String gone = asked.equals("n3") ? "n2" : "n3";
+
+        cluster.stop(gone);
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(new Attention(sampler.current().join()).concerns())
+                        .filteredOn(concern -> concern.kind() == Concern.Kind.NODE_SILENT)
+                        .extracting(concern -> concern.subject().node())
+                        .containsExactly(Optional.of(gone)));
     }
 }
