@@ -21,6 +21,7 @@
     <module>proto</module>
     <module>mq-batch</module>
     <module>mq-client</module>
+    <module>mq-cli</module>
     <module>mq-core</module>
     <module>mq-ejb</module>
     <module>mq-grpc</module>
@@ -134,6 +135,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>5.3.6</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -18,6 +18,22 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-cli</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- The nouns that this jar runs need no gRPC, whose classes would come before the application's own. -->
+        <exclusion>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

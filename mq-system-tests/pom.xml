@@ -33,6 +33,19 @@
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
+      <artifactId>mq-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
       <artifactId>mq-proto</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -24,6 +24,9 @@
       <useProjectArtifact>true</useProjectArtifact>
       <includes>
         <include>info.picocli:picocli</include>
+        <include>com.google.code.gson:gson</include>
+        <include>org.apache.httpcomponents.core5:httpcore5</include>
+        <include>io.mq:mq-cli</include>
         <include>io.mq:mq-server</include>
       </includes>
       <unpack>true</unpack>

@@ -1,5 +1,6 @@
 package io.mq.server;
 
+import io.mq.cli.shell.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,5 @@
 package io.mq.server;
+import com.google.gson.GsonBuilder;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -74,6 +75,6 @@ final class SecureReport {
 
     /** One object on one line. */
     String json() {
-        return Json.of(members) + "\n";
+        return new GsonBuilder().serializeNulls().disableHtmlEscaping().create().toJson(members) + "\n";
     }
 }

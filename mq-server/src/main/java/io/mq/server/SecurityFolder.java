@@ -1,5 +1,6 @@
 package io.mq.server;
 
+import io.mq.cli.shell.PrivateFiles;
 import io.mq.server.Authorities.Purpose;
 import io.mq.server.Authorities.Signed;
 import java.io.IOException;

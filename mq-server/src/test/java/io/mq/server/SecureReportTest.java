@@ -12,7 +12,7 @@ class SecureReportTest {
         SecureReport report = new SecureReport("title").ca(Path.of("/a \"b\"\\c\n/ca.pem"));
 
         assertThat(report.json())
-                .isEqualTo("{\"user\":null,\"password\":null,\"ca\":\"/a \\\"b\\\"\\\\c\\u000a/ca.pem\"}\n");
+                .isEqualTo("{\"user\":null,\"password\":null,\"ca\":\"/a \\\"b\\\"\\\\c\\n/ca.pem\"}\n");
     }
 
     @Test

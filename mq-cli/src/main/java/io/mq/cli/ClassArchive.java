@@ -1,0 +1,57 @@
+package io.mq.cli;
+
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import io.mq.cli.shell.PrivateFiles;
+import java.util.concurrent.TimeUnit;
+
+import java.lang.ProcessBuilder.Redirect;
+
+/** Makes the archive of parsed and verified classes that halves the start of a command. The launcher calls it. */
+public final class ClassArchive {
+
+    /** Each step takes a few seconds on an idle machine. */
+    private static final long STEP_SECONDS_MAX = 120;
+
+    private ClassArchive() {}
+
+    /** @param arguments the file to write */
+    public static void main(String[] arguments) throws InterruptedException {
+        try {
+            make(Path.of(arguments[0]).toAbsolutePath());
+        } catch (IOException e) {
+            System.err.println("mq: commands start more slowly without a class archive: " + e);
+            System.exit(1);
+        }
+    }
+
+    /** It is a static archive, because a dynamic one leaves out classes that are as old as picocli's. */
+    private static void make(Path archive) throws IOException, InterruptedException {
+        if (!Files.isDirectory(archive.getParent())) {
+            Files.createDirectories(archive.getParent());
+        }
+        Path work = Files.createTempDirectory(archive.getParent(), "mq-archive");
+        try {
+            Path classes = work.resolve("classes.txt");
+            Path made = work.resolve("classes.jsa");
+            java("-Xshare:off", "-XX:DumpLoadedClassList=" + classes, Rehearsal.class.getName());
+            java("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + made);
+            PrivateFiles.rename(made, archive);
+        } finally {
+            PrivateFiles.deleteTree(work);
+        }
+    }
+
+    private static void java(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.DISCARD).start();
+        if (!process.waitFor(STEP_SECONDS_MAX, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            process.destroyForcibly();
+            throw new IOException(String.join(" ", command) + " has failed");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.mq.cli;
+import java.util.Iterator;
+
+import picocli.CommandLine.Model.ArgSpec;
+import java.util.ArrayList;
+import io.mq.cli.command.Call;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import io.mq.cli.node.ContextStore;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import java.util.List;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import picocli.CommandLine.ScopeType;
+import io.mq.cli.shell.Shell;
+
+/** Answers the completion scripts. The label of an option or argument says what may stand there. */
+final class Completer {
+
+    /** The scripts take this for "complete the name of a file yourself". */
+    private static final String FILES = ":files";
+
+    /** The shell hangs while the node is asked. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final Shell shell;
+    private final List<String> before;
+    private final String begun;
+
+    /** The options among {@link #before} that say which node is meant. */
+    private final List<String> common = new ArrayList<>();
+
+    /** @param words those behind {@code mq}, up to the one at the cursor, which may be empty */
+    Completer(Shell shell, List<String> words) {
+        this.shell = shell;
+        this.before = words.subList(0, Math.max(0, words.size() - 1));
+        this.begun = words.isEmpty() ? "" : words.get(words.size() - 1);
+    }
+
+    List<String> candidates() {
+        try {
+            // A shell would put anything else on the command line unquoted.
+            return all().stream().filter(word -> word.equals(FILES) || (word.startsWith(begun) && word.matches("[\\p{L}\\d_.@=-]+"))).toList();
+        } catch (ExitException | ParameterException e) {
+            return List.of();
+        }
+    }
+
+    private List<String> all() {
+        CommandSpec command = Grammar.of(new Call(shell), shell, before).getCommandSpec();
+        int arguments = 0;
+        for (Iterator<String> words = before.iterator(); words.hasNext(); ) {
+            String word = words.next();
+            OptionSpec option = command.optionsMap().get(word.split("=", 2)[0]);
+            if (option != null) {
+                boolean takesNext = option.arity().min() > 0 && !word.contains("=");
+                if (takesNext && !words.hasNext()) {
+                    return values(option, begun);
+                }
+                String whole = takesNext ? word + "=" + words.next() : word;
+                if (option.scopeType() == ScopeType.INHERIT) {
+                    common.add(whole);
+                }
+            } else if (command.subcommands().containsKey(word)) {
+                command = command.subcommands().get(word).getCommandSpec();
+            } else if (!word.startsWith("-")) {
+                arguments++;
+            }
+        }
+        return next(command, arguments);
+    }
+
+    private List<String> next(CommandSpec command, int arguments) {
+        if (Grammar.isLaunched(command)) {
+            return List.of(FILES);
+        }
+        String[] assignment = begun.split("=", 2);
+        OptionSpec option = command.optionsMap().get(assignment[0]);
+        if (assignment.length == 2 && option != null) {
+            return values(option, assignment[1]).stream().map(value -> value.equals(FILES) ? value : assignment[0] + "=" + value).toList();
+        }
+        if (begun.startsWith("-")) {
+            return Grammar.longOptions(command);
+        }
+        return arguments < command.positionalParameters().size() ? values(command.positionalParameters().get(arguments), begun) : Grammar.namesBelow(command);
+    }
+
+    private List<String> values(ArgSpec argument, String prefix) {
+        String label = argument.paramLabel();
+        return switch (label) {
+            case "FILE" -> List.of(FILES);
+            case "TOPIC" -> node().firstNames("topic", prefix);
+            case "GROUP" -> node().firstNames("group", prefix);
+            case "NODE" -> node().get(Route.of("cluster")).objects("nodes").stream().map(node -> node.text("nodeId")).toList();
+            case "CONTEXT" -> ContextStore.open(shell).names();
+            case "POSITION" -> List.of("earliest", "latest");
+            default -> label.contains("|") ? List.of(label.split("\\|")) : List.of();
+        };
+    }
+
+    private RestClient node() {
+        Call call = new Call(shell);
+        new CommandLine(call).parseArgs(common.toArray(String[]::new));
+        return new RestClient(call.target().resolve(), PATIENCE, shell.stop());
+    }
+}

@@ -1,0 +1,134 @@
+package io.mq.cli;
+
+import io.mq.cli.command.Call;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import io.mq.cli.shell.Shell;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+
+import picocli.CommandLine.ExecutionException;
+
+/** The command line's entry. */
+public final class Mq {
+
+    /** After a signal, whoever reads the output has so long to take the rest. */
+    private static final Duration OUTPUT_GRACE = Duration.ofSeconds(2);
+
+    /** This is longer than a running program, and the settling of its message, may take after a signal. */
+    private static final Duration STOP_GRACE = Duration.ofSeconds(25);
+
+    private Mq() {}
+
+    public static void main(String[] arguments) {
+        // Picocli would load these types, and Groovy, in case that an option has one of them.
+        System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+        System.setProperty("picocli.disable.closures", "true");
+        Shell shell = Shell.ofProcess();
+        CountDownLatch ended = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> windUp(shell, ended), "mq-stop"));
+        int status;
+        try {
+            status = run(shell, List.of(arguments));
+        } finally {
+            ended.countDown();
+        }
+        // After a signal, the virtual machine ends with 128 and its number.
+        if (!shell.stop().isRequested()) {
+            System.exit(status);
+        }
+    }
+
+    private static void windUp(Shell shell, CountDownLatch ended) {
+        if (ended.getCount() == 0) {
+            return;
+        }
+        if (shell.stop().isWatched()) {
+            shell.stop().request();
+            if (isOver(ended, OUTPUT_GRACE)) {
+                return;
+            }
+            shell.out().abandon();
+            if (isOver(ended, STOP_GRACE)) {
+                return;
+            }
+        }
+        shell.note("mq: " + shell.stop().lastWords());
+    }
+
+    private static boolean isOver(CountDownLatch ended, Duration within) {
+        try {
+            return ended.await(within.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Runs one command, and returns its exit status. */
+    public static int run(Shell shell, List<String> words) {
+        try {
+            execute(shell, words);
+            shell.out().flush();
+            return 0;
+        } catch (ExitException e) {
+            flushWhatIsLeft(shell);
+            if (!e.getMessage().isEmpty()) {
+                shell.note("mq: " + e.getMessage());
+            }
+            return e.status();
+        }
+    }
+
+    private static void flushWhatIsLeft(Shell shell) {
+        try {
+            shell.out().flush();
+        } catch (ExitException e) {
+            // The first failure is the one to tell.
+        }
+    }
+
+    private static void execute(Shell shell, List<String> words) {
+        String first = words.isEmpty() ? "help" : words.get(0);
+        List<String> rest = words.stream().skip(1).toList();
+        switch (first) {
+            case "__complete" -> new Completer(shell, rest).candidates().forEach(shell.out()::text);
+            case "help" -> dispatch(shell, Stream.concat(rest.stream(), Stream.of("--help")).toList());
+            case "version" -> dispatch(shell, List.of("--version"));
+            default -> dispatch(shell, words);
+        }
+    }
+
+    private static void dispatch(Shell shell, List<String> words) {
+        // Java puts this in the place of bytes that the locale has no character for.
+        if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
+            throw ExitException.wrongCall("an argument is not text in this locale; set LC_ALL=C.UTF-8, or give it on standard input");
+        }
+        try {
+            ParseResult parsed = Grammar.of(new Call(shell), shell, words).parseArgs(words.toArray(String[]::new));
+            List<CommandLine> path = parsed.asCommandLineList();
+            CommandSpec command = path.get(path.size() - 1).getCommandSpec();
+            Mistakes.check(command);
+            if (parsed.isVersionHelpRequested()) {
+                shell.out().text("mq " + Objects.toString(Mq.class.getPackage().getImplementationVersion(), "(unpackaged)"));
+            } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
+                shell.out().text(HelpPage.of(command));
+            } else if (!command.subcommands().isEmpty()) {
+                throw ExitException.wrongCall("'%s' needs one of: %s".formatted(command.qualifiedName(), String.join(", ", Grammar.namesBelow(command))));
+            } else {
+                new CommandLine.RunLast().execute(parsed);
+            }
+        } catch (ParameterException e) {
+            throw Mistakes.explain(e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof ExitException exit ? exit : e;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.mq.cli.backup;
+
+import java.io.BufferedOutputStream;
+import java.nio.channels.Channels;
+import java.time.format.DateTimeParseException;
+import io.mq.cli.shell.ExitException;
+import java.nio.file.Files;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Lines;
+import java.util.Optional;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.PrivateFiles;
+import io.mq.cli.message.Received;
+import io.mq.cli.message.Sink;
+import io.mq.cli.shell.Stop;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * The file of a backup: lines of JSON in gzip.
+ *
+ * <table>
+ * <caption>Lines</caption>
+ * <tr><td>first<td>{@code mqBackup} (the format's number), {@code topic}, {@code partitions}, {@code savedAt},
+ *     {@code config}, and {@code groups} with {@code name}, {@code settings} and {@code partitions}
+ * <tr><td>others<td>a message as {@code mq consume --json} prints it; those of a partition are in order
+ * </table>
+ *
+ * <p>A file gets its name when it is whole and on the disk. One that is cut or changed later fails gzip's checksum.
+ */
+public final class BackupFile {
+
+    private static final String MARK = "mqBackup";
+    private static final int FORMAT = 1;
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Path path;
+    private final Stop stop;
+
+    public BackupFile(Path path, Stop stop) {
+        this.path = path;
+        this.stop = stop;
+    }
+
+    /** Replaces the file with what {@code source} gives the sink, or leaves it as it is. */
+    void write(Json head, Consumer<Sink> source) {
+        stop.watch();
+        try {
+            // Only its owner may read a temporary file.
+            Path part = Files.createTempFile(path.toAbsolutePath().getParent(), "mq-backup", ".part");
+            try {
+                try (OutputStream file = Files.newOutputStream(part);
+                        OutputStream out = new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES)) {
+                    writeLine(out, head.with(MARK, FORMAT));
+                    source.accept(message -> writeLine(out, message.toJson()));
+                }
+                PrivateFiles.adopt(part);
+                PrivateFiles.rename(part, path);
+            } finally {
+                Files.deleteIfExists(part);
+            }
+        } catch (IOException e) {
+            throw ExitException.failed(path + " cannot be written", e);
+        } catch (ExitException e) {
+            throw e.leaving("nothing was saved");
+        }
+    }
+
+    private void writeLine(OutputStream out, Json line) {
+        try {
+            out.write((line + "\n").getBytes(UTF_8));
+        } catch (IOException e) {
+            throw ExitException.failed(path + " cannot be written", e);
+        }
+    }
+
+    /** Reads all of it, and returns its first line with the number of {@code messages}. */
+    public Json check() {
+        return read((message, line) -> {});
+    }
+
+    Json read(ObjLongConsumer<Received> action) {
+        try (InputStream file = Files.newInputStream(path); InputStream in = new GZIPInputStream(file, BUFFER_BYTES)) {
+            Lines lines = new Lines(Channels.newChannel(in), "the backup " + path, stop);
+            Json head = json(lines.next()).filter(first -> first.has(MARK))
+                    .orElseThrow(() -> ExitException.failed(path + " was not made by 'mq backup save'"));
+            if (head.number(MARK) != FORMAT) {
+                throw ExitException.failed(path + " was made by a newer mq; restore it with that");
+            }
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                Received message = json(line).flatMap(BackupFile::message)
+                        .orElseThrow(() -> ExitException.failed("the backup %s is damaged in line %s".formatted(path, lines.number())));
+                action.accept(message, lines.number());
+            }
+            return head.with("messages", lines.number() - 1);
+        } catch (IOException e) {
+            throw ExitException.failed("the backup " + path + " cannot be read", e);
+        }
+    }
+
+    private static Optional<Json> json(byte[] line) {
+        return Optional.ofNullable(line).flatMap(PlainText::decode).flatMap(Json::parse);
+    }
+
+    private static Optional<Received> message(Json line) {
+        try {
+            return Optional.of(Received.of(line.text("topic"), line.with("encoding", line.find("encoding").orElse("utf8"))));
+        } catch (IllegalArgumentException | DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.mq.cli.backup;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.temporal.ChronoUnit;
+import io.mq.cli.message.Draft;
+import io.mq.cli.shell.ExitException;
+import java.time.Instant;
+import io.mq.cli.shell.Json;
+import java.util.List;
+import io.mq.cli.message.LogReader;
+import java.util.Optional;
+import io.mq.cli.shell.Progress;
+import io.mq.cli.message.Publisher;
+import io.mq.cli.message.Reading;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.message.Sink;
+import io.mq.cli.shell.Units;
+
+/** Saves and restores a topic while the node runs, with nothing but its public API. */
+public final class Backups {
+
+    private final RestClient rest;
+    private final Shell shell;
+
+    public Backups(RestClient rest, Shell shell) {
+        this.rest = rest;
+        this.shell = shell;
+    }
+
+    /** @return how many messages were saved */
+    public long save(String name, BackupFile file) {
+        // The groups are read first, so that none is ahead of the saved messages.
+        List<Json> groups = SavedGroups.read(rest, name);
+        Json topic = rest.get(Route.of("topics", name));
+        Json head = Json.of("topic", name)
+                .with("partitions", topic.objects("partitions").size())
+                .with("savedAt", Instant.now().truncatedTo(ChronoUnit.SECONDS))
+                .with("config", topic.object("config"))
+                .with("groups", groups);
+        long expected = topic.number("messages");
+        AtomicLong saved = new AtomicLong();
+        try (Progress progress = new Progress(shell, "saved")) {
+            file.write(head, lines -> {
+                Sink counting = message -> {
+                    lines.accept(message);
+                    progress.show(saved.incrementAndGet(), saved.get(), expected);
+                };
+                new LogReader(Reading.whole(name), counting, shell.stop()).read(rest, topic);
+            });
+        }
+        if (saved.get() < expected) {
+            shell.note("Left out, as expired or no longer readable: " + Units.count(expected - saved.get(), "message"));
+        }
+        if (topic.number("scheduled") > 0) {
+            shell.note("Left out, as not due yet: " + Units.count(topic.number("scheduled"), "message"));
+        }
+        return saved.get();
+    }
+
+    /**
+     * Makes a new topic of a backup, and deletes that again where it cannot be finished.
+     *
+     * @param head what {@link BackupFile#check} has returned
+     */
+    public void restore(BackupFile file, Json head, String name, boolean withGroups) {
+        Route topic = Route.of("topics", name);
+        shell.stop().watch();
+        if (rest.find(topic).isPresent() || !rest.create(Route.of("topics"), Json.of("name", name).with("partitions", head.number("partitions")))) {
+            throw ExitException.failed("there is a topic '%s' already; name another behind the file, or delete it first".formatted(name));
+        }
+        SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
+        long total = head.number("messages");
+        try (Progress progress = new Progress(shell, "restored")) {
+            Publisher.publish(rest, name, shell.stop(), publisher -> file.read((message, line) -> {
+                publisher.send(new Draft(message.content(), Optional.of(message.partition())), line);
+                groups.count(message.place());
+                progress.show(line - 1, line - 1, total);
+            }));
+            groups.restore(rest, name);
+            // The settings come last, because older messages may be larger than they now allow.
+            rest.send("PATCH", topic, Json.of("config", head.object("config")));
+        } catch (ExitException e) {
+            throw e.leaving(undo(topic, name));
+        }
+    }
+
+    private String undo(Route topic, String name) {
+        try {
+            rest.send("DELETE", topic, null);
+            return "the unfinished topic '%s' was deleted again".formatted(name);
+        } catch (ExitException e) {
+            return "topic '%s' is unfinished and could not be deleted: %s".formatted(name, e.getMessage());
+        }
+    }
+}

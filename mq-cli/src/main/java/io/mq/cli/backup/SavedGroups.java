@@ -1,0 +1,78 @@
+package io.mq.cli.backup;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import io.mq.cli.shell.Json;
+import java.util.List;
+import java.util.Map;
+import io.mq.cli.message.Place;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+
+/**
+ * The groups of a saved topic. A restored partition counts from 0 without gaps, so a group's new offset is the number
+ * of saved messages before its old one.
+ */
+final class SavedGroups {
+
+    private final List<Json> groups;
+    private final Map<Integer, List<Bookmark>> byPartition = new HashMap<>();
+
+    private static final class Bookmark {
+        final String group;
+        final long savedOffset;
+        long restoredOffset;
+
+        Bookmark(String group, long savedOffset) {
+            this.group = group;
+            this.savedOffset = savedOffset;
+        }
+    }
+
+    SavedGroups(List<Json> groups) {
+        this.groups = groups;
+        for (Json group : groups) {
+            for (Json place : group.objects("partitions")) {
+                byPartition.computeIfAbsent((int) place.number("partition"), partition -> new ArrayList<>()).add(new Bookmark(group.text("name"), place.number("offset")));
+            }
+        }
+    }
+
+    /** The groups of a topic that the caller may see, as a backup keeps them. */
+    static List<Json> read(RestClient rest, String topic) {
+        return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
+                .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
+                .map(group -> Json.of("name", group.text("group")).with("settings", group.object("settings")).with("partitions", committed(group, topic)))
+                .toList();
+    }
+
+    private static List<Json> committed(Json group, String topic) {
+        return group.objects("partitions").stream()
+                .filter(progress -> progress.text("topic").equals(topic) && progress.has("committedOffset"))
+                .map(progress -> Json.of("partition", progress.number("partition")).with("offset", progress.number("committedOffset")))
+                .toList();
+    }
+
+    void count(Place saved) {
+        for (Bookmark bookmark : byPartition.getOrDefault(saved.partition(), List.of())) {
+            if (saved.offset() < bookmark.savedOffset) {
+                bookmark.restoredOffset++;
+            }
+        }
+    }
+
+    /** A group that is there keeps its settings, since they hold for its other topics, too. */
+    void restore(RestClient rest, String topic) {
+        for (Json group : groups) {
+            Route route = Route.of("groups", group.text("name"));
+            if (rest.find(route).isEmpty()) {
+                rest.send("PUT", route, group.object("settings"));
+            }
+        }
+        byPartition.forEach((partition, bookmarks) -> {
+            for (Bookmark bookmark : bookmarks) {
+                rest.send("POST", Route.of("groups", bookmark.group, "seek"), new Place(partition, bookmark.restoredOffset).toJson().with("topic", topic));
+            }
+        });
+    }
+}

@@ -1,0 +1,2 @@
+/** A topic in a file. */
+package io.mq.cli.backup;

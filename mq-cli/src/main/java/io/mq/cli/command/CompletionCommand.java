@@ -1,0 +1,24 @@
+package io.mq.cli.command;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import io.mq.cli.shell.Resources;
+
+@Command(name = "completion", description = "Print the script with which a shell completes commands and names.")
+public final class CompletionCommand implements Runnable {
+
+    private final Call call;
+
+    @Parameters(paramLabel = "bash|zsh|fish")
+    private String shell;
+
+    public CompletionCommand(Call call) {
+        this.call = call;
+    }
+
+    @Override
+    public void run() {
+        Values.require(shell.matches("bash|zsh|fish"), "there is completion for bash, zsh and fish");
+        call.shell().out().text(Resources.text("completion/mq." + shell));
+    }
+}

@@ -1,0 +1,66 @@
+package io.mq.cli.command;
+
+import picocli.CommandLine.Command;
+import io.mq.cli.node.ContextStore;
+import io.mq.cli.node.Credentials;
+import io.mq.cli.shell.Json;
+import picocli.CommandLine.Option;
+import java.util.Optional;
+import picocli.CommandLine.Parameters;
+import java.util.stream.Stream;
+import io.mq.cli.node.Target;
+
+@Command(name = "context", aliases = {"ctx", "contexts"}, description = "Keep addresses and sign-ins under names.",
+        footer = "They are in ~/.config/mq/contexts.json, which only you may read.")
+public record ContextCommand(Call call) {
+
+    @Command(name = "add", aliases = {"create", "save"}, description = "Save --server, --ca and the sign-in; what is left out of a known context stays.")
+    void add(@Parameters(paramLabel = "NAME") String name,
+            @Option(names = {"--use", "--select"}, description = "Make it the current one.") boolean isToUse) {
+        Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context's name has letters, digits and _ . @ -");
+        ContextStore store = store();
+        Target target = call.target().over(Optional.of(name).filter(store.names()::contains).map(store::get));
+        store.put(name, target);
+        if (isToUse) {
+            store.use(Optional.of(name));
+        }
+        call.done(row(store, name), "Context '%s' is %s.".formatted(name, target.server()));
+    }
+
+    @Command(name = "list", aliases = {"ls", "show", "current"}, description = "List contexts, without their secrets.")
+    void list() {
+        ContextStore store = store();
+        call.list("contexts", store.names().stream().map(name -> row(store, name)).toList(), "No contexts. 'mq context add NAME --server URL' saves one.", "name", "current", "user", "server");
+    }
+
+    @Command(name = "use", aliases = {"select", "switch"}, description = "Have later commands go there.")
+    void use(@Parameters(paramLabel = "CONTEXT") String name) {
+        ContextStore store = store();
+        store.use(Optional.of(name));
+        call.done(row(store, name), "The current context is '" + name + "'.");
+        Stream.of("MQ_SERVER", "MQ_CONTEXT").filter(variable -> call.shell().variable(variable).isPresent())
+                .forEach(variable -> call.shell().note(variable + " is set in this shell, and comes before it."));
+    }
+
+    @Command(name = "unset", aliases = "unselect", description = "Have no current context.")
+    void unset() {
+        store().use(Optional.empty());
+        call.done(Json.empty(), "There is no current context.");
+    }
+
+    @Command(name = "delete", aliases = {"rm", "del", "remove"}, description = "Forget a context and its secret.")
+    void delete(@Parameters(paramLabel = "CONTEXT") String name) {
+        store().delete(name);
+        call.done(Json.of("deleted", name), "Deleted context '" + name + "'.");
+    }
+
+    private ContextStore store() {
+        return ContextStore.open(call.shell());
+    }
+
+    private static Json row(ContextStore store, String name) {
+        Target target = store.get(name);
+        return Json.of("name", name).with("current", store.current().equals(Optional.of(name)))
+                .with("user", target.credentials().map(Credentials::toString).orElse(null)).with("server", target.server());
+    }
+}

@@ -1,0 +1,41 @@
+package io.mq.cli.command;
+
+import io.mq.cli.shell.Json;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import java.util.regex.Pattern;
+import io.mq.cli.node.Route;
+
+/** Which topics or groups are listed, and in which order. */
+final class ListOptions {
+
+    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only those whose names begin so.")
+    private String prefix;
+
+    @Option(names = "--sort", paramLabel = "COLUMN", description = "By a number, such as lag, largest first.")
+    private String sort;
+
+    @Option(names = {"--names", "-q"}, description = "Only the names, one to a line.")
+    private boolean isNamesOnly;
+
+    Route route(String collection) {
+        return Route.of(collection).with("prefix", prefix).with("sort", sort == null ? null : member(sort));
+    }
+
+    /** LAG_SECONDS of the table is lagSeconds. */
+    private static String member(String column) {
+        return column.matches("[a-z][a-zA-Z]*") ? column
+                : Pattern.compile("[-_]([a-z])").matcher(column.toLowerCase(Locale.ROOT)).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
+    }
+
+    void show(Call call, String name, List<Json> rows, String whereEmpty, String... columns) {
+        if (isNamesOnly) {
+            List<String> names = rows.stream().map(row -> row.text("name")).toList();
+            call.show(Json.of(name, names), report -> report.lines(names));
+        } else {
+            call.list(name, rows, whereEmpty, columns);
+        }
+    }
+}

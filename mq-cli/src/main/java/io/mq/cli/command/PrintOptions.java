@@ -1,0 +1,34 @@
+package io.mq.cli.command;
+
+import picocli.CommandLine.Option;
+import io.mq.cli.message.PrintSink;
+import io.mq.cli.message.Sink;
+
+/** How messages are printed one after the other. */
+final class PrintOptions {
+
+    @Option(names = "--format", paramLabel = "TEXT",
+            description = "Text with %%s (payload), %%S (its size), %%k (key), %%h (headers), %%t (topic), %%p (partition),"
+                    + " %%o (offset), %%T (time in ms), \\n, \\t and \\0. Default: %%s\\n.")
+    private String format;
+
+    @Option(names = {"--key-separator", "-K"}, paramLabel = "TEXT", description = "Print the key and this before each payload.")
+    private String keySeparator;
+
+    void setFormat(String text) {
+        format = text;
+    }
+
+    boolean isGiven() {
+        return format != null || keySeparator != null;
+    }
+
+    Sink sink(Call call) {
+        Values.require(call.isJson() ? !isGiven() : format == null || keySeparator == null, "give only one of --json, --format and --key-separator");
+        if (call.isJson()) {
+            return PrintSink.json(call.shell());
+        }
+        String key = keySeparator == null ? "" : "%k" + keySeparator.replace("%", "%%");
+        return PrintSink.formatted(call.shell(), format == null ? key + "%s\n" : format);
+    }
+}

@@ -1,0 +1,152 @@
+package io.mq.cli.command;
+
+import picocli.CommandLine.Command;
+import io.mq.cli.message.Content;
+import io.mq.cli.message.Draft;
+import io.mq.cli.message.DraftFormat;
+import io.mq.cli.message.Drafts;
+import java.time.Duration;
+import io.mq.cli.message.Encoding;
+import io.mq.cli.shell.ExitException;
+import java.nio.channels.FileChannel;
+import java.io.IOException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Lines;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Option;
+import java.util.Optional;
+import picocli.CommandLine.Parameters;
+import java.nio.file.Path;
+import io.mq.cli.shell.Progress;
+import io.mq.cli.message.Publisher;
+import java.nio.channels.ReadableByteChannel;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mq.cli.command.Values.Header;
+
+@Command(name = "publish", aliases = {"pub", "produce", "send"}, description = "Publish a text, a file, or each line of the input.",
+        footer = "With --json, each line is an object with payload, key and headers, as 'mq consume --json' prints it.")
+public final class PublishCommand implements Runnable {
+
+    private final Call call;
+
+    @Parameters(index = "0", paramLabel = "TOPIC")
+    private String topic;
+
+    @Parameters(index = "1", paramLabel = "TEXT", arity = "0..1", description = "The payload. Default: lines of the input.")
+    private String text;
+
+    @Option(names = {"--file", "-f", "-l"}, paramLabel = "FILE", description = "Read this instead of the input.")
+    private Path file;
+
+    @Option(names = "--whole", description = "All of the input is one message, byte for byte.")
+    private boolean isWhole;
+
+    @Option(names = {"--key", "-k"}, paramLabel = "KEY", description = "Messages with equal keys stay in order.")
+    private String key;
+
+    @Option(names = {"--key-separator", "-K"}, paramLabel = "TEXT", description = "Each line has its key before this.")
+    private String keySeparator;
+
+    @Option(names = {"--header", "-H"}, paramLabel = "NAME=VALUE", description = "May be given again.")
+    private List<Header> headers;
+
+    @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: by key, or each in turn.")
+    private Integer partition;
+
+    @Option(names = "--encoding", paramLabel = "utf8|base64", description = "How key and payload are written.")
+    private Encoding encoding = Encoding.UTF8;
+
+    @Option(names = "--delay", paramLabel = "SPAN", description = "It joins the topic so much later, such as 5m.")
+    private String delay;
+
+    @Option(names = "--deliver-at", paramLabel = "TIME", description = "It joins the topic then: 2026-01-31T12:00:00Z.")
+    private String deliverAt;
+
+    @Option(names = "--ttl", paramLabel = "SPAN", description = "It is delivered only for so long.")
+    private Duration ttl;
+
+    public PublishCommand(Call call) {
+        this.call = call;
+    }
+
+    @Override
+    public void run() {
+        Values.require(text == null || file == null, "give a TEXT or --file, not both");
+        Values.require(keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
+                "--key-separator takes a text, and goes neither with --key nor with lines of --json");
+        try {
+            if (text == null) {
+                publishInput(format());
+            } else {
+                publishOne(format().parse(text.getBytes(UTF_8)));
+            }
+        } catch (IllegalArgumentException e) {
+            throw ExitException.wrongCall(e.getMessage());
+        } catch (IOException e) {
+            throw ExitException.failed(Objects.toString(file, "the input") + " cannot be read", e);
+        }
+    }
+
+    private boolean isJsonLines() {
+        return call.isJson() && text == null && !isWhole;
+    }
+
+    private DraftFormat format() {
+        Map<String, String> named = Header.byName(headers);
+        if (ttl != null) {
+            Values.require(!ttl.isZero(), "--ttl is 1ms at least");
+            named.put("mq.ttl", Long.toString(ttl.toMillis()));
+        }
+        Content given = new Content(Optional.ofNullable(key).map(encoding::decode), new byte[0], named);
+        return new DraftFormat(new Draft(given, Optional.ofNullable(partition)), encoding, Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")), isJsonLines());
+    }
+
+    private void publishInput(DraftFormat format) throws IOException {
+        Shell shell = call.shell();
+        // A wrong name is told before anything is typed, or taken out of a pipe.
+        call.rest().get(Route.of("topics", topic));
+        boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
+        boolean isTyped = isInput && shell.isInteractive();
+        if (isTyped) {
+            shell.note(isWhole ? "Type the message; Ctrl-D ends it." : "Each line is a message; Ctrl-D ends.");
+        }
+        try (ReadableByteChannel in = isInput ? shell.in() : FileChannel.open(file)) {
+            shell.stop().closes(in);
+            if (isWhole) {
+                publishOne(format.parse(new Lines(in, "the input", shell.stop()).rest()));
+            } else if (delay != null || deliverAt != null) {
+                // Streams take no scheduled messages, and each has an id to tell.
+                Drafts.open(in, format, shell.stop()).forEach((draft, line) -> publishOne(draft));
+            } else {
+                stream(Drafts.open(in, format, shell.stop()), isTyped);
+            }
+        }
+    }
+
+    /** One request is through before a stream would be open. */
+    private void publishOne(Draft draft) {
+        Json stored = call.rest().send("POST", Route.of("topics", topic, "messages"), draft.toRequest().with("delay", delay).with("deliverAt", deliverAt));
+        call.done(stored, stored.find("scheduleId").map(id -> "Scheduled as " + id + ".")
+                .orElse("Published to '%s' at %s:%s.".formatted(topic, stored.text("partition"), stored.text("offset"))));
+        call.shell().out().flush();
+    }
+
+    private void stream(Drafts drafts, boolean isTyped) {
+        long count;
+        try (Progress progress = new Progress(call.shell(), "sent")) {
+            count = Publisher.publish(call.rest(), topic, call.shell().stop(), publisher -> drafts.forEach((draft, line) -> {
+                publisher.send(draft, line);
+                if (!isTyped) {
+                    drafts.showOn(progress);
+                }
+            }));
+        }
+        call.done(Json.of("topic", topic).with("published", count), "Published %s to '%s'.".formatted(Units.count(count, "message"), topic));
+    }
+}

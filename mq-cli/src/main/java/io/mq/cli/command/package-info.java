@@ -1,0 +1,2 @@
+/** The nouns with their verbs and options. */
+package io.mq.cli.command;

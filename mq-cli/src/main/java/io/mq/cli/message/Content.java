@@ -1,0 +1,47 @@
+package io.mq.cli.message;
+
+import java.util.Base64;
+import io.mq.cli.shell.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import io.mq.cli.shell.PlainText;
+
+/** What a message says. Its arrays are shared, and nobody changes them. */
+@SuppressWarnings("ArrayRecordComponent")
+public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> headers) {
+
+    /**
+     * Reads {@code key}, {@code payload} and {@code headers}.
+     *
+     * @throws IllegalArgumentException where they are not what they must be
+     */
+    public static Content of(Json json, Encoding unlessNamed) {
+        Encoding encoding = json.find("encoding").map(Encoding::named).orElse(unlessNamed);
+        if (json.has("headers") && !json.members().get("headers").isJsonObject()) {
+            throw new IllegalArgumentException("\"headers\" is not an object such as {\"source\": \"web\"}");
+        }
+        Json given = json.object("headers");
+        Map<String, String> headers = new LinkedHashMap<>();
+        given.names().forEach(name -> headers.put(name, given.text(name)));
+        return new Content(json.find("key").map(encoding::decode), encoding.decode(json.text("payload")), headers);
+    }
+
+    /** Adds its members to an object: as text where key and payload are UTF-8, and else as base64. */
+    public Json addTo(Json json) {
+        Optional<String> payloadText = PlainText.decode(payload);
+        Optional<String> keyText = key.flatMap(PlainText::decode);
+        if (payloadText.isEmpty() || keyText.isPresent() != key.isPresent()) {
+            return addAsBase64To(json);
+        }
+        return json.with("key", keyText.orElse(null)).with("payload", payloadText.get()).with("headers", headers);
+    }
+
+    public Json addAsBase64To(Json json) {
+        Base64.Encoder base64 = Base64.getEncoder();
+        return json.with("key", key.map(base64::encodeToString).orElse(null))
+                .with("payload", base64.encodeToString(payload))
+                .with("headers", headers)
+                .with("encoding", "base64");
+    }
+}

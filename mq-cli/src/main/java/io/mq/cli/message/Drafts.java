@@ -1,0 +1,69 @@
+package io.mq.cli.message;
+import java.util.function.ObjLongConsumer;
+
+import io.mq.cli.shell.ExitException;
+import java.io.IOException;
+import io.mq.cli.shell.Lines;
+import io.mq.cli.shell.Progress;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.SeekableByteChannel;
+import io.mq.cli.shell.Stop;
+
+/** The messages in the lines of a file or pipe. Empty lines are none. */
+public final class Drafts {
+
+    private final Lines lines;
+    private final DraftFormat format;
+    private final long bytes;
+
+    private Drafts(Lines lines, DraftFormat format, long bytes) {
+        this.lines = lines;
+        this.format = format;
+        this.bytes = bytes;
+    }
+
+    /** A file is read through first, so that a bad line is found before anything is published. */
+    public static Drafts open(ReadableByteChannel in, DraftFormat format, Stop stop) throws IOException {
+        long bytes = sizeOf(in);
+        if (bytes > 0 && format.isStrict() && in instanceof SeekableByteChannel file) {
+            long start = file.position();
+            try {
+                new Drafts(new Lines(in, "the input", stop), format, bytes).forEach((draft, line) -> {});
+            } catch (ExitException e) {
+                throw e.leaving("nothing was published");
+            }
+            file.position(start);
+        }
+        return new Drafts(new Lines(in, "the input", stop), format, bytes);
+    }
+
+    private static long sizeOf(ReadableByteChannel in) {
+        try {
+            return in instanceof SeekableByteChannel file ? file.size() - file.position() : 0;
+        } catch (IOException e) {
+            // Pipes and terminals have no position.
+            return 0;
+        }
+    }
+
+    /** @param action is given each with the number of its line */
+    public void forEach(ObjLongConsumer<Draft> action) {
+        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            if (line.length > 0) {
+                action.accept(parse(line), lines.number());
+            }
+        }
+    }
+
+    private Draft parse(byte[] line) {
+        try {
+            return format.parse(line);
+        } catch (IllegalArgumentException e) {
+            throw ExitException.failed("line " + lines.number() + ": " + e.getMessage());
+        }
+    }
+
+    public void showOn(Progress progress) {
+        progress.show(lines.number(), lines.bytesRead(), bytes);
+    }
+}

@@ -1,0 +1,31 @@
+package io.mq.cli.message;
+
+import java.util.Base64;
+import java.util.Locale;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** How a key and a payload are written where only text can stand. */
+public enum Encoding {
+    UTF8,
+    BASE64;
+
+    public static Encoding named(String name) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case "utf8", "utf-8" -> UTF8;
+            case "base64" -> BASE64;
+            default -> throw new IllegalArgumentException("the encoding is neither utf8 nor base64");
+        };
+    }
+
+    public byte[] decode(String text) {
+        return decode(text.getBytes(UTF_8));
+    }
+
+    byte[] decode(byte[] text) {
+        try {
+            return this == UTF8 ? text : Base64.getDecoder().decode(new String(text, UTF_8).replaceAll("\\s", ""));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the key or payload is not base64", e);
+        }
+    }
+}

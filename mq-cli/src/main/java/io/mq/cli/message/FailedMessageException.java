@@ -1,0 +1,21 @@
+package io.mq.cli.message;
+
+import io.mq.cli.shell.ExitException;
+import io.mq.client.SettleException;
+
+/** The work on one message has failed. A queue group goes on with the others; a log cannot. */
+final class FailedMessageException extends ExitException {
+
+    private final String reason;
+    private final boolean isHopeless;
+
+    FailedMessageException(Place place, String reason, boolean isHopeless) {
+        super("message " + place + ": " + reason);
+        this.reason = reason;
+        this.isHopeless = isHopeless;
+    }
+
+    SettleException verdict() {
+        return isHopeless ? SettleException.reject(reason) : SettleException.nack(reason);
+    }
+}

@@ -1,0 +1,104 @@
+package io.mq.cli.message;
+
+import io.mq.client.ConsumedMessage;
+import io.mq.client.ConsumerConfig;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.node.Grpc;
+import java.util.HashMap;
+import io.mq.cli.shell.Json;
+import java.util.Map;
+import io.mq.client.MqException;
+import io.mq.cli.node.RestClient;
+import java.util.Set;
+import io.mq.cli.shell.Stop;
+import io.mq.client.TopicPartition;
+import io.mq.cli.shell.Units;
+
+import io.mq.client.Consumer;
+
+/** Reads a topic in order, alone or in a log group, which commits exactly what the sink has taken. */
+public final class LogReader {
+
+    /** A stop is noticed within this time. */
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** The partition has moved or been sought; whoever has it now goes on from what the group says. */
+    private static final Set<String> OVERTAKEN = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
+
+    private final Reading reading;
+    private final Sink sink;
+    private final Stop stop;
+    private long taken;
+
+    public LogReader(Reading reading, Sink sink, Stop stop) {
+        this.reading = reading;
+        this.sink = sink;
+        this.stop = stop;
+    }
+
+    /**
+     * @param topic the node's description of it
+     * @return how many messages the sink has taken
+     */
+    public long read(RestClient rest, Json topic) {
+        FinishLine finish = new FinishLine(rest, reading, topic);
+        return Grpc.with(rest, client -> {
+            try (Consumer consumer = client.consumer(config())) {
+                stop.watch();
+                while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
+                    stop.check();
+                    poll(consumer, finish);
+                }
+                return taken;
+            } catch (ExitException e) {
+                throw reading.group().map(group -> e.leaving("group '%s' has moved on by %s".formatted(group, Units.count(taken, "message")))).orElse(e);
+            }
+        });
+    }
+
+    private ConsumerConfig config() {
+        ConsumerConfig.Builder config = reading.group().map(group -> ConsumerConfig.group(group, reading.topic()).manualCommit()).orElseGet(() -> ConsumerConfig.alone(reading.topic()));
+        if (sink.isSlow()) {
+            config.pollMessagesMax(1);
+        }
+        return config.start(reading.from().toStart()).build();
+    }
+
+    private void poll(Consumer consumer, FinishLine finish) {
+        Map<TopicPartition, Long> next = new HashMap<>();
+        long count = 0;
+        for (ConsumedMessage message : consumer.poll(POLL)) {
+            if (taken + count == reading.messagesMax()) {
+                break;
+            }
+            if (!reading.covers(message.partition()) || (reading.exitsAtEnd() && !finish.admits(message.partition(), message.offset()))) {
+                consumer.pause(message.topicPartition());
+                continue;
+            }
+            sink.accept(Received.of(message));
+            next.put(message.topicPartition(), message.offset() + 1);
+            count++;
+        }
+        if (count > 0) {
+            sink.flush();
+            commit(consumer, next);
+            taken += count;
+        } else if (reading.exitsAtEnd()) {
+            finish.askNode();
+        }
+    }
+
+    private void commit(Consumer consumer, Map<TopicPartition, Long> next) {
+        if (reading.group().isEmpty()) {
+            return;
+        }
+        try {
+            consumer.commitSync(next);
+        } catch (MqException e) {
+            if (!OVERTAKEN.contains(e.reason())) {
+                throw e;
+            }
+        }
+    }
+}

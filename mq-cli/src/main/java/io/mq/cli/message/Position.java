@@ -1,0 +1,44 @@
+package io.mq.cli.message;
+
+import java.time.Instant;
+import io.mq.cli.shell.Json;
+import java.util.Optional;
+import io.mq.client.StartFrom;
+import io.mq.cli.shell.Units;
+
+/** Where to read from in each partition: the end, an offset, a time, or with none of them the beginning. */
+public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant> time) {
+
+    public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());
+
+    public static final String FORMS = "earliest, latest, an offset, a time with its zone, or an age such as 90m";
+
+    public static Position parse(String text) {
+        if (text.matches("earliest|beginning|oldest|start")) {
+            return EARLIEST;
+        }
+        if (text.matches("latest|end|newest|now")) {
+            return new Position(true, Optional.empty(), Optional.empty());
+        }
+        if (text.matches("\\d{1,18}")) {
+            return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
+        }
+        if (text.matches("-\\d+")) {
+            throw new IllegalArgumentException("'mq tail TOPIC -n %s' shows the last ones".formatted(text.substring(1)));
+        }
+        try {
+            return new Position(false, Optional.empty(), Optional.of(Units.parseTime(text)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'%s' is not %s".formatted(text, FORMS), e);
+        }
+    }
+
+    /** As the body of a seek. */
+    public Json toJson() {
+        return offset.map(at -> Json.of("offset", at)).or(() -> time.map(at -> Json.of("time", at))).orElse(Json.of("to", isLatest ? "latest" : "earliest"));
+    }
+
+    StartFrom toStart() {
+        return offset.map(StartFrom::offset).or(() -> time.map(StartFrom::time)).orElse(isLatest ? StartFrom.latest() : StartFrom.earliest());
+    }
+}

@@ -1,0 +1,81 @@
+package io.mq.cli.message;
+
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.mq.cli.shell.ExitException;
+import java.util.function.Function;
+import java.util.List;
+import java.util.regex.Matcher;
+import io.mq.cli.shell.Output;
+import java.util.regex.Pattern;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.Shell;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Prints messages: byte for byte into a file or pipe, and as plain text on a terminal. */
+public final class PrintSink implements Sink {
+
+    /** Two screens full; more of one message would only push the others out of sight. */
+    private static final int SHOWN_BYTES_MAX = 4096;
+
+    private final Output out;
+    private final List<Function<Received, byte[]>> parts;
+
+    private PrintSink(Output out, List<Function<Received, byte[]>> parts) {
+        this.out = out;
+        this.parts = parts;
+    }
+
+    public static PrintSink json(Shell shell) {
+        return new PrintSink(shell.out(), List.of(message -> bytes(PlainText.lines(message.toJson() + "\n"))));
+    }
+
+    /** @param format text with kcat's placeholders, such as {@code %k %s\n} */
+    public static PrintSink formatted(Shell shell, String format) {
+        List<Function<Received, byte[]>> parts = new ArrayList<>();
+        Matcher tokens = Pattern.compile("%.?|[^%]+").matcher(format);
+        while (tokens.find()) {
+            String token = tokens.group();
+            if (token.startsWith("%")) {
+                parts.add(shell.isOutputTerminal() ? field(token).andThen(PrintSink::shown) : field(token));
+            } else {
+                byte[] literal = bytes(token.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0"));
+                parts.add(message -> literal);
+            }
+        }
+        return new PrintSink(shell.out(), parts);
+    }
+
+    private static Function<Received, byte[]> field(String placeholder) {
+        return switch (placeholder) {
+            case "%s" -> message -> message.content().payload();
+            case "%S" -> message -> bytes(message.content().payload().length);
+            case "%k" -> message -> message.content().key().orElse(new byte[0]);
+            case "%h" -> message -> bytes(message.content().headers().entrySet().stream().map(header -> header.getKey() + "=" + header.getValue()).collect(Collectors.joining(",")));
+            case "%t" -> message -> bytes(message.topic());
+            case "%p" -> message -> bytes(message.partition());
+            case "%o" -> message -> bytes(message.offset());
+            case "%T" -> message -> bytes(message.timestamp().toEpochMilli());
+            case "%%" -> message -> bytes("%");
+            default -> throw ExitException.wrongCall("--format has " + placeholder + ", which is none of %s %S %k %h %t %p %o %T %%");
+        };
+    }
+
+    private static byte[] shown(byte[] field) {
+        return bytes(PlainText.line(PlainText.preview(field, SHOWN_BYTES_MAX)));
+    }
+
+    private static byte[] bytes(Object value) {
+        return value.toString().getBytes(UTF_8);
+    }
+
+    @Override
+    public void accept(Received message) {
+        parts.forEach(part -> out.raw(part.apply(message)));
+    }
+
+    @Override
+    public void flush() {
+        out.flush();
+    }
+}

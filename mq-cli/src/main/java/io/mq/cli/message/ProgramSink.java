@@ -1,0 +1,135 @@
+package io.mq.cli.message;
+
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.io.OutputStream;
+import io.mq.cli.shell.PlainText;
+import java.util.Set;
+import io.mq.cli.shell.Shell;
+import java.util.concurrent.TimeUnit;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.ProcessBuilder.Redirect;
+
+/**
+ * Runs a shell command for each message. The message is in its input and environment, never in its text. Safe for use
+ * by any thread.
+ */
+public final class ProgramSink implements Sink {
+
+    /** EX_DATAERR of sysexits.h: another attempt would not help. */
+    private static final int BAD_DATA = 65;
+
+    /** The shell could not run or find the command, which would fail every message. */
+    private static final Set<Integer> NOT_RUN = Set.of(126, 127);
+
+    /** SIGPIPE has ended it: the reader of the output, which it shares with us, is gone. */
+    private static final int BROKEN_PIPE = 141;
+
+    /** Linux starts no program with a variable of more than 128 KiB. */
+    private static final int VARIABLE_CHARS_MAX = 32 << 10;
+
+    /** Ctrl-C reaches the command, too, and we may learn of its end first. */
+    private static final Duration SIGNAL_LAG = Duration.ofMillis(200);
+
+    /** After a stop, a running command has so long to finish. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private final Shell shell;
+    private final String command;
+    private final boolean isJson;
+
+    /** @param isJson whether the command reads the whole message as JSON, and not just its payload */
+    public ProgramSink(Shell shell, String command, boolean isJson) {
+        this.shell = shell;
+        this.command = command;
+        this.isJson = isJson;
+    }
+
+    @Override
+    public boolean isSlow() {
+        return true;
+    }
+
+    @Override
+    public void accept(Received message) {
+        int status = await(start(message));
+        if (status == 0) {
+            return;
+        }
+        shell.stop().comesWithin(SIGNAL_LAG);
+        shell.stop().check();
+        if (NOT_RUN.contains(status)) {
+            throw ExitException.failed("the command of --exec cannot be run (exit status " + status + ")");
+        }
+        if (status == BROKEN_PIPE) {
+            throw ExitException.failed("the output of the command of --exec was closed");
+        }
+        throw new FailedMessageException(message.place(), "exit status " + status, status == BAD_DATA);
+    }
+
+    private Process start(Received message) {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+                .directory(shell.directory().toAbsolutePath().toFile())
+                .redirectOutput(Redirect.INHERIT)
+                .redirectError(Redirect.INHERIT);
+        builder.environment().keySet().removeIf(name -> name.equals("MQ_KEY") || name.startsWith("MQ_HEADER_"));
+        builder.environment().putAll(variables(message));
+        byte[] input = isJson ? (message.toJson() + "\n").getBytes(UTF_8) : message.content().payload();
+        try {
+            Process process = builder.start();
+            new Thread(() -> feed(process, input), "mq-exec-input").start();
+            return process;
+        } catch (IOException e) {
+            throw ExitException.failed("the command of --exec cannot be started", e);
+        }
+    }
+
+    private static Map<String, String> variables(Received message) {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("MQ_TOPIC", message.topic());
+        variables.put("MQ_PARTITION", Integer.toString(message.partition()));
+        variables.put("MQ_OFFSET", Long.toString(message.offset()));
+        variables.put("MQ_TIMESTAMP", message.timestamp().toString());
+        variables.put("MQ_ATTEMPT", message.attempt().orElse(1).toString());
+        message.content().key().flatMap(PlainText::decode).ifPresent(key -> variables.put("MQ_KEY", key));
+        message.content().headers().forEach((name, value) -> variables.put("MQ_HEADER_" + name.replaceAll("\\W", "_").toUpperCase(Locale.ROOT), value));
+        variables.values().removeIf(value -> value.contains("\0") || value.length() > VARIABLE_CHARS_MAX);
+        return variables;
+    }
+
+    private static void feed(Process process, byte[] input) {
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input);
+        } catch (IOException e) {
+            // A command need not read its input: its exit status is what counts.
+        }
+    }
+
+    private int await(Process process) {
+        try {
+            while (!process.waitFor(SIGNAL_LAG.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (shell.stop().isRequested() && !process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+                    kill(process);
+                }
+            }
+            return process.exitValue();
+        } catch (InterruptedException e) {
+            kill(process);
+            Thread.currentThread().interrupt();
+            throw ExitException.failed("stopped");
+        }
+    }
+
+    /** The shell goes first, or it would go on to its next command and might report success. */
+    private static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.toHandle().destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+}

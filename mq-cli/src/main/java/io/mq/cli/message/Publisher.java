@@ -1,0 +1,112 @@
+package io.mq.cli.message;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.node.Grpc;
+import io.mq.client.MqException;
+import io.mq.client.Producer;
+import io.mq.client.ProducerConfig;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.shell.Stop;
+
+import java.util.function.Consumer;
+
+/** Publishes lines as a stream, and can say which of them are stored when that ends early. */
+public final class Publisher {
+
+    /** A change of leader is over by then, and a person still waits. */
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
+
+    /** After Ctrl-C, what is on its way has so long to be confirmed. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration CONFIRMATION_CHECK = Duration.ofMillis(5);
+
+    private final Producer producer;
+    private final AtomicLong confirmed = new AtomicLong();
+    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong unknown = new AtomicLong();
+    private final AtomicReference<Failure> earliest = new AtomicReference<>();
+    private long sent;
+    private long lastLine;
+
+    private record Failure(long line, MqException cause) {
+
+        Failure orEarlier(Failure other) {
+            return other != null && other.line < line ? other : this;
+        }
+
+        ExitException toExit() {
+            return ExitException.failed("line " + line + ": " + cause.getMessage());
+        }
+    }
+
+    private Publisher(Producer producer) {
+        this.producer = producer;
+    }
+
+    /**
+     * Returns when all that {@code source} has sent is stored.
+     *
+     * @return how many messages that was
+     */
+    public static long publish(RestClient rest, String topic, Stop stop, Consumer<Publisher> source) {
+        return Grpc.with(rest, client -> new Publisher(client.producer(ProducerConfig.builder(topic).deliveryTimeout(DELIVERY_TIMEOUT).build())).run(source, stop));
+    }
+
+    private long run(Consumer<Publisher> source, Stop stop) {
+        stop.wouldLeave("some of the messages may be published");
+        stop.watch();
+        try {
+            source.accept(this);
+        } catch (ExitException e) {
+            finish(stop);
+            throw e.leaving(account());
+        }
+        finish(stop);
+        return sent;
+    }
+
+    /** Ends the command where an earlier message has failed. */
+    public void send(Draft draft, long line) {
+        if (earliest.get() != null) {
+            throw earliest.get().toExit();
+        }
+        try {
+            producer.send(draft.toMessage(), (published, failure) -> count(line, failure));
+        } catch (MqException e) {
+            throw new Failure(line, e).toExit();
+        }
+        sent++;
+        lastLine = line;
+    }
+
+    private void count(long line, MqException failure) {
+        if (failure == null) {
+            confirmed.incrementAndGet();
+            return;
+        }
+        earliest.updateAndGet(new Failure(line, failure)::orEarlier);
+        (failure.isOutcomeUnknown() ? unknown : refused).incrementAndGet();
+    }
+
+    private void finish(Stop stop) {
+        while (confirmed.get() + refused.get() + unknown.get() < sent && !stop.isRequested()) {
+            stop.comesWithin(CONFIRMATION_CHECK);
+        }
+        producer.close(STOP_TIMEOUT);
+        if (confirmed.get() < sent) {
+            throw (earliest.get() == null ? ExitException.failed("stopped") : earliest.get().toExit()).leaving(account());
+        }
+    }
+
+    private String account() {
+        long stored = confirmed.get();
+        if (stored == sent) {
+            return sent == 0 ? "nothing was published" : "all up to line " + lastLine + " is published, and no more";
+        }
+        return "of the messages up to line %s, published: %s, not published: %s, unknown: %s".formatted(lastLine, stored, refused, sent - stored - refused.get());
+    }
+}

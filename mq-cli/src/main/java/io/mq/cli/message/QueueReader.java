@@ -1,0 +1,127 @@
+package io.mq.cli.message;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.node.Grpc;
+import io.mq.client.LeasedMessage;
+import io.mq.client.MqException;
+import io.mq.client.QueueWorker;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.client.SettleException;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import io.mq.client.WorkerConfig;
+
+import io.mq.client.DeliveryState;
+
+/** Works as a member of a queue group: settles each message by how the sink takes it, and gives back the rest. */
+public final class QueueReader {
+
+    /** So often the node is asked whether work is left. */
+    private static final Duration CHECK = Duration.ofMillis(200);
+
+    /** Work that has begun may take as long as it likes. After a stop, the sink cuts it short. */
+    private static final Duration WORK_MAX = Duration.ofDays(366);
+
+    /** So many keep a quick sink busy while acknowledgements are on their way. */
+    private static final int QUICK_PREFETCH = 500;
+
+    private final Reading reading;
+    private final String group;
+    private final Sink sink;
+    private final Shell shell;
+    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+    private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
+
+    public QueueReader(Reading reading, Sink sink, Shell shell) {
+        this.reading = reading;
+        this.group = reading.group().orElseThrow();
+        this.sink = sink;
+        this.shell = shell;
+    }
+
+    /** @return how many messages were acknowledged */
+    public long read(RestClient rest, int concurrency) {
+        WorkerConfig config = WorkerConfig.group(group, reading.topic())
+                .start(reading.from().toStart())
+                .concurrency(concurrency)
+                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, reading.messagesMax()))
+                .settlementListener(this::onSettled)
+                .build();
+        return Grpc.with(rest, client -> {
+            shell.stop().watch();
+            opened.complete(client.worker(config, this::onMessage));
+            try {
+                awaitEnd(rest, opened.join());
+                return acknowledged.get();
+            } catch (ExitException e) {
+                throw e.leaving("%s acknowledged, the others stay in group '%s'".formatted(Units.count(acknowledged.get(), "message"), group));
+            }
+        });
+    }
+
+    private void awaitEnd(RestClient rest, QueueWorker worker) {
+        try {
+            while (!shell.stop().comesWithin(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
+                if (worker.ended().isDone() || (reading.exitsAtEnd() && isDrained(rest))) {
+                    break;
+                }
+            }
+        } finally {
+            worker.close(WORK_MAX);
+        }
+        try {
+            worker.ended().join();
+        } catch (CompletionException e) {
+            throw ExitException.failed(e.getCause().getMessage());
+        }
+        shell.stop().check();
+        if (failure.get() != null) {
+            throw failure.get();
+        }
+    }
+
+    /** Parked messages, and those behind them, wait for a person and not for a worker. */
+    private boolean isDrained(RestClient rest) {
+        return rest.get(Route.of("groups", group)).objects("topics").stream()
+                .filter(queue -> queue.text("topic").equals(reading.topic()))
+                .anyMatch(queue -> queue.number("ready") + queue.number("leased") + queue.number("delayed") == 0);
+    }
+
+    private void onMessage(LeasedMessage message) {
+        if (failure.get() != null || shell.stop().isRequested() || begun.incrementAndGet() > reading.messagesMax()) {
+            throw giveBack();
+        }
+        try {
+            sink.accept(Received.of(message));
+            sink.flush();
+        } catch (FailedMessageException e) {
+            shell.note("mq: " + e.getMessage());
+            throw e.verdict();
+        } catch (RuntimeException e) {
+            failure.compareAndSet(null, e);
+            throw giveBack();
+        }
+    }
+
+    /** The worker is closed first, or the message would come straight back to it. */
+    private SettleException giveBack() {
+        opened.join().close(WORK_MAX);
+        return SettleException.release();
+    }
+
+    private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
+        if (refusal != null) {
+            shell.note("mq: message %s may come again: %s".formatted(new Place(message.partition(), message.offset()), refusal.getMessage()));
+        } else if (state == DeliveryState.DONE) {
+            acknowledged.incrementAndGet();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.mq.cli.message;
+
+import java.util.Optional;
+
+/**
+ * What is to be read.
+ *
+ * @param partition empty for all
+ * @param from holds where the group has committed nothing
+ * @param exitsAtEnd whether it ends when there is no more, instead of waiting for new messages
+ */
+public record Reading(String topic, Optional<String> group, Optional<Integer> partition, Position from, long messagesMax, boolean exitsAtEnd) {
+
+    /** Everything that the topic holds now. */
+    public static Reading whole(String topic) {
+        return new Reading(topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true);
+    }
+
+    boolean covers(int number) {
+        return partition.isEmpty() || partition.get() == number;
+    }
+}

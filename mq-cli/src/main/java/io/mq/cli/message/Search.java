@@ -1,0 +1,30 @@
+package io.mq.cli.message;
+
+import io.mq.cli.shell.Json;
+import java.util.Optional;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+
+import java.util.function.Consumer;
+
+/** Follows the cursor of a search, of which a node does only a bounded piece for each request. */
+public final class Search {
+
+    /** A node gives no more at once. */
+    public static final int PAGE_MESSAGES_MAX = 1000;
+
+    private Search() {}
+
+    /** @return whether there may be more than {@code messagesMax} */
+    public static boolean run(RestClient rest, Route query, long messagesMax, Consumer<Json> pages) {
+        long left = messagesMax;
+        Optional<String> cursor = Optional.empty();
+        do {
+            Json page = rest.get(query.with("max", Math.min(left, PAGE_MESSAGES_MAX)).with("cursor", cursor.orElse(null)));
+            pages.accept(page);
+            left -= page.objects("messages").size();
+            cursor = page.find("cursor");
+        } while (cursor.isPresent() && left > 0);
+        return cursor.isPresent();
+    }
+}

@@ -1,0 +1,111 @@
+package io.mq.cli.node;
+
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+
+/** Sends each request once, on a connection of its own, and follows no redirect. */
+final class HttpTransport {
+
+    private static final int CONNECT_MILLIS_MAX = 5000;
+
+    /** A node may refuse a larger body unread. It is asked first, or its reason would be lost with the connection. */
+    private static final int UNANNOUNCED_BYTES_MAX = 64 << 10;
+
+    private final Target target;
+    private final int answerMillisMax;
+    private SSLSocketFactory tls;
+
+    record Answer(int status, String body) {}
+
+    HttpTransport(Target target, Duration patience) {
+        this.target = target;
+        this.answerMillisMax = (int) patience.toMillis();
+    }
+
+    /** @param body JSON, or empty */
+    Answer send(String method, Route route, String body, String accept) {
+        URI server = target.server();
+        String doubt = method.equals("GET") ? "" : ", and may have made the change";
+        try (Socket socket = new Socket(Proxy.NO_PROXY);
+                DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
+            connection.bind(connect(socket));
+            ClassicHttpResponse response = new HttpRequestExecutor().execute(request(method, route, body, accept), connection, HttpCoreContext.create());
+            return new Answer(response.getCode(), response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
+        } catch (SSLException e) {
+            throw ExitException.failed("no TLS with %s: %s; --ca names the authority that vouches for the node".formatted(server, e.getMessage()));
+        } catch (SocketTimeoutException e) {
+            throw ExitException.failed("%s does not answer in time%s".formatted(server, doubt));
+        } catch (IOException | HttpException e) {
+            // Its message may have bytes of another protocol in it.
+            throw ExitException.failed("%s gives no HTTP answer%s; --server names a node's HTTP address, https://… with TLS".formatted(server, doubt));
+        }
+    }
+
+    private ClassicHttpRequest request(String method, Route route, String body, String accept) {
+        ClassicHttpRequest request = new BasicClassicHttpRequest(method, target.server().getRawPath() + "/api/v1" + route.text());
+        request.addHeader("Host", target.server().getRawAuthority());
+        request.addHeader("Accept", accept);
+        target.credentials().ifPresent(who -> request.addHeader("Authorization", who.authorization()));
+        if (!method.equals("GET")) {
+            byte[] bytes = body.getBytes(UTF_8);
+            request.addHeader("Content-Type", "application/json");
+            request.addHeader("Content-Length", bytes.length);
+            if (bytes.length > UNANNOUNCED_BYTES_MAX) {
+                request.addHeader("Expect", "100-continue");
+            }
+            request.setEntity(new ByteArrayEntity(bytes, ContentType.APPLICATION_JSON));
+        }
+        return request;
+    }
+
+    private Socket connect(Socket socket) throws IOException {
+        URI server = target.server();
+        boolean hasTls = Target.hasTls(server);
+        if (hasTls && tls == null) {
+            tls = target.authorities().map(pem -> TrustedAuthorities.context(pem).getSocketFactory())
+                    .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+        }
+        int usualPort = hasTls ? 443 : 80;
+        int port = server.getPort() < 0 ? usualPort : server.getPort();
+        try {
+            socket.connect(new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
+        } catch (IOException e) {
+            throw ExitException.failed(server + " does not answer; 'mq server' starts a node, --server names another");
+        }
+        socket.setSoTimeout(answerMillisMax);
+        socket.setTcpNoDelay(true);
+        if (!hasTls) {
+            return socket;
+        }
+        SSLSocket secure = (SSLSocket) tls.createSocket(socket, server.getHost(), port, true);
+        SSLParameters parameters = secure.getSSLParameters();
+        // A bare socket would take a certificate for any name.
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        secure.startHandshake();
+        return secure;
+    }
+}

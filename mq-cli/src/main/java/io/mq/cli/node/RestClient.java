@@ -1,0 +1,140 @@
+package io.mq.cli.node;
+
+import java.util.ArrayList;
+import java.time.Duration;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import java.util.List;
+import java.util.Optional;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.Spelling;
+import io.mq.cli.shell.Stop;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mq.cli.node.HttpTransport.Answer;
+import java.util.function.Consumer;
+import org.apache.hc.core5.http.HttpStatus;
+
+/** Asks a node by its REST API. What the node refuses ends the command, in the command line's words. */
+public final class RestClient {
+
+    private static final String JSON = "application/json";
+
+    /** A busy node has done nothing, and is given five seconds in all. */
+    private static final int BUSY_RETRIES_MAX = 10;
+
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
+
+    private final Target target;
+    private final HttpTransport http;
+    private final Stop stop;
+
+    /** @param patience how long the node may be silent */
+    public RestClient(Target target, Duration patience, Stop stop) {
+        this.target = target;
+        this.http = new HttpTransport(target, patience);
+        this.stop = stop;
+    }
+
+    public Target target() {
+        return target;
+    }
+
+    public Json get(Route route) {
+        return send("GET", route, null);
+    }
+
+    /** Empty where there is no such thing. */
+    public Optional<Json> find(Route route) {
+        Answer answer = ask("GET", route, null, JSON);
+        return answer.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(answer));
+    }
+
+    /** @param body null for none */
+    public Json send(String method, Route route, Json body) {
+        return json(ask(method, route, body, JSON));
+    }
+
+    /** @return false where the same thing was there already */
+    public boolean create(Route route, Json body) {
+        return accepted(ask("POST", route, body, JSON)).status() == HttpStatus.SC_CREATED;
+    }
+
+    /** The answer as the node has written it: JSON, or else a table. */
+    public String verbatim(String method, Route route, Json body, boolean isJson) {
+        return accepted(ask(method, route, body, isJson ? JSON : "text/plain")).body();
+    }
+
+    /** The items of all pages of a list. */
+    public List<Json> list(Route route, String member) {
+        List<Json> items = new ArrayList<>();
+        forEach(route, member, Long.MAX_VALUE, items::add);
+        return items;
+    }
+
+    /** @return whether there may be more than {@code itemsMax} */
+    public boolean forEach(Route route, String member, long itemsMax, Consumer<Json> action) {
+        long left = itemsMax;
+        Optional<String> token = Optional.empty();
+        do {
+            Json page = get(route.with("pageToken", token.orElse(null)));
+            List<Json> items = page.objects(member);
+            items.stream().limit(left).forEach(action);
+            left -= items.size();
+            token = page.find("nextPageToken");
+        } while (token.isPresent() && left > 0);
+        return token.isPresent() || left < 0;
+    }
+
+    /** @param kind "topic" or "group" */
+    public List<String> firstNames(String kind, String prefix) {
+        Json page = get(Route.of(kind + "s").with("prefix", prefix));
+        return kind.equals("group") ? page.texts("groups") : page.objects("topics").stream().map(topic -> topic.text("name")).toList();
+    }
+
+    private Answer ask(String method, Route route, Json body, String accept) {
+        boolean isRead = method.equals("GET");
+        if (!isRead) {
+            stop.wouldLeave("the node may have made the change");
+        }
+        for (int retries = 0; ; retries++) {
+            Answer answer = http.send(method, route, body == null ? "" : body.toString(), accept);
+            boolean isBusy = isRead && answer.status() == HttpStatus.SC_TOO_MANY_REQUESTS;
+            if (!isBusy || retries == BUSY_RETRIES_MAX || stop.comesWithin(BUSY_PAUSE)) {
+                return answer;
+            }
+        }
+    }
+
+    private Json json(Answer answer) {
+        return accepted(answer).body().isEmpty() ? Json.empty() : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(foreign(answer)));
+    }
+
+    private Answer accepted(Answer answer) {
+        if (answer.status() < HttpStatus.SC_REDIRECTION) {
+            return answer;
+        }
+        boolean isStranger = answer.status() == HttpStatus.SC_UNAUTHORIZED && target.credentials().isEmpty();
+        String text = Json.parse(answer.body()).filter(problem -> problem.has("detail")).map(this::inWords).orElseGet(() -> foreign(answer));
+        throw ExitException.failed(text + (isStranger ? "; --user or --token-file says who asks" : ""));
+    }
+
+    private String foreign(Answer answer) {
+        return "%s answers %s, but not as a node does that is ready: %s".formatted(target.server(), answer.status(), PlainText.preview(answer.body().strip().getBytes(UTF_8), 200));
+    }
+
+    private String inWords(Json problem) {
+        return switch (problem.text("reason")) {
+            case "TOPIC_NOT_FOUND" -> missing("topic", problem);
+            case "GROUP_NOT_FOUND" -> missing("group", problem);
+            default -> problem.text("detail");
+        };
+    }
+
+    private String missing(String kind, Json problem) {
+        return problem.object("metadata").find(kind)
+                .map(name -> "there is no %s '%s'; %s'mq %s create %s' makes it".formatted(kind, name,
+                        Spelling.nearest(name, firstNames(kind, "")).map(near -> "the nearest is '" + near + "', and ").orElse(""), kind, name))
+                .orElse(problem.text("detail"));
+    }
+}

@@ -1,0 +1,38 @@
+package io.mq.cli.node;
+
+import io.mq.cli.shell.ExitException;
+import java.net.URLEncoder;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** A path below {@code /api/v1} with its query, in which names and values are escaped. */
+public record Route(String text) {
+
+    public static Route of(Object... segments) {
+        return new Route("").below(segments);
+    }
+
+    public Route below(Object... segments) {
+        StringBuilder path = new StringBuilder(text);
+        for (Object segment : segments) {
+            String name = segment.toString();
+            if (name.isBlank()) {
+                throw ExitException.wrongCall("A name is empty");
+            }
+            // A server would take these for steps to another resource.
+            if (name.equals(".") || name.equals("..")) {
+                throw ExitException.wrongCall("'%s' is no name".formatted(name));
+            }
+            path.append('/').append(escaped(name));
+        }
+        return new Route(path.toString());
+    }
+
+    /** With one more parameter, unless its value is null. */
+    public Route with(String name, Object value) {
+        return value == null ? this : new Route(text + (text.contains("?") ? "&" : "?") + escaped(name) + "=" + escaped(value.toString()));
+    }
+
+    private static String escaped(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,124 @@
+package io.mq.cli.shell;
+
+import java.util.Collection;
+import java.io.IOException;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import com.google.gson.Strictness;
+import java.io.StringReader;
+
+/** A JSON object. A member that is missing reads as empty or 0, since nodes leave out what has no value. */
+public record Json(JsonObject members) {
+
+    public static Json empty() {
+        return new Json(new JsonObject());
+    }
+
+    public static Json of(String name, Object value) {
+        return empty().with(name, value);
+    }
+
+    /** Empty unless the text is exactly one object. */
+    public static Optional<Json> parse(String text) {
+        JsonReader reader = new JsonReader(new StringReader(text));
+        reader.setStrictness(Strictness.STRICT);
+        try {
+            return JsonParser.parseReader(reader) instanceof JsonObject object && reader.peek() == JsonToken.END_DOCUMENT
+                    ? Optional.of(new Json(object))
+                    : Optional.empty();
+        } catch (JsonParseException | IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Sets a member of this object, or removes it where the value is null. */
+    public Json with(String name, Object value) {
+        if (value == null) {
+            members.remove(name);
+        } else {
+            members.add(name, element(value));
+        }
+        return this;
+    }
+
+    private static JsonElement element(Object value) {
+        if (value instanceof Json json) {
+            return json.members;
+        }
+        if (value instanceof Map<?, ?> map) {
+            Json object = empty();
+            map.forEach((name, member) -> object.with(name.toString(), member));
+            return object.members;
+        }
+        if (value instanceof Collection<?> items) {
+            JsonArray array = new JsonArray();
+            items.forEach(item -> array.add(element(item)));
+            return array;
+        }
+        if (value instanceof Number number) {
+            return new JsonPrimitive(number);
+        }
+        return value instanceof Boolean truth ? new JsonPrimitive(truth) : new JsonPrimitive(value.toString());
+    }
+
+    public Set<String> names() {
+        return members.keySet();
+    }
+
+    public boolean has(String name) {
+        return members.has(name) && !members.get(name).isJsonNull();
+    }
+
+    /** A string as it is, and any other value as JSON. */
+    public Optional<String> find(String name) {
+        return has(name) ? Optional.of(asText(members.get(name))) : Optional.empty();
+    }
+
+    private static String asText(JsonElement value) {
+        return value.isJsonPrimitive() ? value.getAsString() : value.toString();
+    }
+
+    public String text(String name) {
+        return find(name).orElse("");
+    }
+
+    public boolean isNumber(String name) {
+        return members.get(name) instanceof JsonPrimitive value && value.isNumber();
+    }
+
+    public long number(String name) {
+        return isNumber(name) ? members.get(name).getAsLong() : 0;
+    }
+
+    public Json object(String name) {
+        return members.get(name) instanceof JsonObject object ? new Json(object) : empty();
+    }
+
+    public List<Json> objects(String name) {
+        return items(name).filter(JsonElement::isJsonObject).map(item -> new Json(item.getAsJsonObject())).toList();
+    }
+
+    public List<String> texts(String name) {
+        return items(name).map(Json::asText).toList();
+    }
+
+    private Stream<JsonElement> items(String name) {
+        return members.get(name) instanceof JsonArray array ? array.asList().stream() : Stream.empty();
+    }
+
+    @Override
+    public String toString() {
+        return members.toString();
+    }
+}

@@ -1,0 +1,120 @@
+package io.mq.cli.shell;
+import java.util.HexFormat;
+
+import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.io.IOException;
+import java.nio.channels.ReadableByteChannel;
+
+/** Reads lines as bytes, without their LF or CRLF and without a byte order mark. */
+public final class Lines {
+
+    /** The largest message that a node can be set to take fits, as base64. */
+    private static final int LINE_BYTES_MAX = 256 << 20;
+
+    /** Ctrl-C also ends the program before us in a pipe, in mid-line, and we may learn of that first. */
+    private static final Duration SIGNAL_LAG = Duration.ofMillis(100);
+
+    private final ReadableByteChannel in;
+    private final String name;
+    private final Stop stop;
+
+    /** What is read and not yet returned lies from {@link #start} to {@link #end}. */
+    private byte[] buffer = new byte[64 << 10];
+
+    private int start;
+    private int end;
+    private long number;
+    private long bytesRead;
+    private boolean hasEnded;
+
+    public Lines(ReadableByteChannel in, String name, Stop stop) {
+        this.in = in;
+        this.name = name;
+        this.stop = stop;
+    }
+
+    /** Null at the end. */
+    public byte[] next() {
+        stop.check();
+        int length = 0;
+        do {
+            for (; start + length < end; length++) {
+                if (buffer[start + length] == '\n') {
+                    byte[] line = Arrays.copyOfRange(buffer, start, start + length);
+                    start += length + 1;
+                    return trimmed(line);
+                }
+            }
+        } while (fill());
+        return length == 0 ? null : trimmed(rest());
+    }
+
+    /** All that is left, byte for byte. */
+    public byte[] rest() {
+        while (!hasEnded) {
+            fill();
+        }
+        stop.comesWithin(SIGNAL_LAG);
+        stop.check();
+        byte[] rest = Arrays.copyOfRange(buffer, start, end);
+        start = end;
+        return rest;
+    }
+
+    /** Of the line that was returned last, from 1 on. */
+    public long number() {
+        return number;
+    }
+
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    private byte[] trimmed(byte[] line) {
+        int from = number++ == 0 ? orderMarkBytes(line) : 0;
+        int to = line.length > from && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+        return to - from == line.length ? line : Arrays.copyOfRange(line, from, to);
+    }
+
+    private int orderMarkBytes(byte[] line) {
+        String first = HexFormat.of().formatHex(line, 0, Math.min(3, line.length));
+        if (first.startsWith("fffe") || first.startsWith("feff")) {
+            throw ExitException.failed(name + " is UTF-16; convert it with 'iconv -f UTF-16 -t UTF-8'");
+        }
+        return first.equals("efbbbf") ? 3 : 0;
+    }
+
+    /** @return false at the end */
+    private boolean fill() {
+        if (hasEnded) {
+            return false;
+        }
+        if (end == buffer.length) {
+            makeRoom();
+        }
+        try {
+            int count = in.read(ByteBuffer.wrap(buffer, end, buffer.length - end));
+            hasEnded = count < 0;
+            end += Math.max(count, 0);
+            bytesRead += Math.max(count, 0);
+            return !hasEnded;
+        } catch (IOException e) {
+            stop.check();
+            throw ExitException.failed(name + " cannot be read", e);
+        }
+    }
+
+    private void makeRoom() {
+        if (start > 0) {
+            System.arraycopy(buffer, start, buffer, 0, end - start);
+            end -= start;
+            start = 0;
+        } else if (buffer.length < LINE_BYTES_MAX) {
+            buffer = Arrays.copyOf(buffer, 2 * buffer.length);
+        } else {
+            throw ExitException.failed(name + " has more than 256 MiB in one piece, which no node takes");
+        }
+    }
+}

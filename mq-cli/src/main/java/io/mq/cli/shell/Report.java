@@ -1,0 +1,69 @@
+package io.mq.cli.shell;
+
+import java.util.ArrayList;
+import com.google.gson.JsonArray;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Members of JSON objects for people, under the names that they have in JSON. Empty lines part its sections. */
+public final class Report {
+
+    private static final String GAP = "  ";
+
+    private final Shell shell;
+    private boolean hasBegun;
+
+    public Report(Shell shell) {
+        this.shell = shell;
+    }
+
+    /** A line for each of these members that the object has; for all of them where none is named. */
+    public Report fields(Json object, String... names) {
+        List<String> shown = (names.length == 0 ? object.names().stream() : Stream.of(names)).filter(object::has).toList();
+        int width = shown.stream().mapToInt(String::length).max().orElse(0);
+        return lines(shown.stream().map(name -> name + " ".repeat(width - name.length()) + GAP + cell(object, name)).toList());
+    }
+
+    /** A row for each object, and nothing where there is none. */
+    public Report table(List<Json> rows, String... columns) {
+        if (rows.isEmpty()) {
+            return this;
+        }
+        List<StringBuilder> lines = Stream.generate(StringBuilder::new).limit(rows.size() + 1L).toList();
+        for (String column : columns) {
+            List<String> cells = new ArrayList<>();
+            cells.add(column.replaceAll("(?=[A-Z])", "_").toUpperCase(Locale.ROOT));
+            rows.forEach(row -> cells.add(cell(row, column)));
+            int width = cells.stream().mapToInt(String::length).max().orElseThrow();
+            boolean isNumeric = rows.stream().anyMatch(row -> row.isNumber(column));
+            for (int at = 0; at < cells.size(); at++) {
+                String cell = cells.get(at);
+                String padding = " ".repeat(width - cell.length());
+                lines.get(at).append(isNumeric ? padding + cell : cell + padding).append(GAP);
+            }
+        }
+        return lines(lines.stream().map(line -> line.toString().stripTrailing()).toList());
+    }
+
+    public Report lines(List<String> lines) {
+        if (hasBegun && !lines.isEmpty()) {
+            shell.out().text("");
+        }
+        lines.forEach(line -> shell.out().text(PlainText.line(line)));
+        hasBegun |= !lines.isEmpty();
+        return this;
+    }
+
+    /** It is never empty, so that awk counts the columns right. */
+    private String cell(Json row, String name) {
+        String text = row.members().get(name) instanceof JsonArray ? String.join(",", row.texts(name)) : row.text(name);
+        if (!row.isNumber(name)) {
+            return text.isEmpty() ? "-" : PlainText.line(text);
+        }
+        if (shell.isOutputTerminal() && name.toLowerCase(Locale.ROOT).contains("bytes")) {
+            return Units.size(row.number(name));
+        }
+        return text.contains(".") ? Units.tenths(Double.parseDouble(text)) : text;
+    }
+}

@@ -1,0 +1,21 @@
+package io.mq.cli.shell;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.io.UncheckedIOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The texts in the jar. */
+public final class Resources {
+
+    private Resources() {}
+
+    public static String text(String name) {
+        try (InputStream in = Resources.class.getResourceAsStream("/io/mq/cli/" + name)) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

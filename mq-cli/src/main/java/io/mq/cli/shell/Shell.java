@@ -1,0 +1,89 @@
+package io.mq.cli.shell;
+
+import java.io.Console;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.util.Map;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.io.PrintStream;
+import java.nio.channels.ReadableByteChannel;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The surroundings of one command.
+ *
+ * @param out for data, and nothing else
+ * @param errors for everything that is said to a person
+ * @param directory where relative paths begin
+ * @param terminals the descriptors that are terminals, such as {@code 012}
+ */
+public record Shell(
+        ReadableByteChannel in,
+        Output out,
+        PrintStream errors,
+        Map<String, String> environment,
+        Path directory,
+        String terminals,
+        Stop stop) {
+
+    /** Input and output are channels, because closing a channel wakes a thread that is blocked on it. */
+    public static Shell ofProcess() {
+        // Java 17 cannot tell which single descriptors are terminals, so the launcher does.
+        String terminals = System.getProperty("mq.terminals");
+        if (terminals == null) {
+            terminals = System.console() == null ? "" : "012";
+        }
+        return new Shell(
+                new FileInputStream(FileDescriptor.in).getChannel(),
+                new Output(new FileOutputStream(FileDescriptor.out).getChannel()),
+                new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8),
+                System.getenv(),
+                Path.of(""),
+                terminals,
+                new Stop());
+    }
+
+    public boolean isOutputTerminal() {
+        return terminals.contains("1");
+    }
+
+    public boolean isErrorTerminal() {
+        return terminals.contains("2");
+    }
+
+    /** Whether somebody can see a question and answer it. */
+    public boolean isInteractive() {
+        return terminals.contains("0") && isErrorTerminal();
+    }
+
+    /** An empty variable counts as none. */
+    public Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    /** Says one line to the user. */
+    public void note(String text) {
+        errors.println(PlainText.line(text));
+    }
+
+    /** Says what only a person who is looking needs. */
+    public void hint(String text) {
+        if (isErrorTerminal()) {
+            note(text);
+        }
+    }
+
+    public boolean agrees(String question) {
+        errors.print(PlainText.line(question) + " [y/N] ");
+        byte[] answer = new Lines(in, "the answer", stop).next();
+        return answer != null && new String(answer, UTF_8).strip().matches("(?i)y|yes");
+    }
+
+    /** Empty where nobody can be asked. */
+    public Optional<String> askSecret(String prompt) {
+        Console terminal = isInteractive() ? System.console() : null;
+        return Optional.ofNullable(terminal).map(it -> it.readPassword("%s: ", prompt)).map(String::new);
+    }
+}

@@ -1,0 +1,52 @@
+package io.mq.cli.shell;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Finds what a mistyped word stands for. Picocli's own suggestions miss swapped letters in short words: "lsit". */
+public final class Spelling {
+
+    private Spelling() {}
+
+    /** Empty where none is near enough to be meant. */
+    public static Optional<String> nearest(String typed, Collection<String> words) {
+        int slipsMax = Math.max(1, bare(typed).length() / 3);
+        return words.stream()
+                .min(Comparator.comparingInt(word -> slips(bare(typed), bare(word))))
+                .filter(word -> slips(bare(typed), bare(word)) <= slipsMax)
+                .or(() -> words.stream().filter(word -> bare(typed).length() > 2 && bare(word).contains(bare(typed))).findFirst());
+    }
+
+    /** For the end of a message: names the nearest word, or else says {@code otherwise}. */
+    public static String advice(String typed, Collection<String> words, String otherwise) {
+        return nearest(typed, words).map(word -> "the nearest is '" + word + "'").orElse(otherwise);
+    }
+
+    private static String bare(String word) {
+        return word.toLowerCase(Locale.ROOT).replace("-", "");
+    }
+
+    /** Letters that are added, missing, wrong or swapped: the optimal string alignment distance. */
+    private static int slips(String typed, String word) {
+        if (typed.length() > 2 * word.length()) {
+            return typed.length();
+        }
+        int[][] slips = new int[typed.length() + 1][word.length() + 1];
+        for (int t = 0; t <= typed.length(); t++) {
+            for (int w = 0; w <= word.length(); w++) {
+                if (t == 0 || w == 0) {
+                    slips[t][w] = t + w;
+                    continue;
+                }
+                int wrong = typed.charAt(t - 1) == word.charAt(w - 1) ? 0 : 1;
+                slips[t][w] = Math.min(slips[t - 1][w - 1] + wrong, Math.min(slips[t - 1][w], slips[t][w - 1]) + 1);
+                if (t > 1 && w > 1 && typed.charAt(t - 1) == word.charAt(w - 2) && typed.charAt(t - 2) == word.charAt(w - 1)) {
+                    slips[t][w] = Math.min(slips[t][w], slips[t - 2][w - 2] + 1);
+                }
+            }
+        }
+        return slips[typed.length()][word.length()];
+    }
+}

@@ -1,0 +1,80 @@
+package io.mq.cli.shell;
+
+import java.math.BigDecimal;
+import java.time.temporal.ChronoUnit;
+import java.time.format.DateTimeParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.time.OffsetDateTime;
+import java.util.regex.Pattern;
+
+/** Sizes, time spans and times as people write them. What cannot be read is an {@link IllegalArgumentException}. */
+public final class Units {
+
+    private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
+    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,18}) ?(?:([kmgt])(b|ib?)?|b)?");
+    private static final Pattern SPAN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+
+    private Units() {}
+
+    /** Such as "1 message" and "2 messages". */
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    static String size(long bytes) {
+        int unit = Math.min((63 - Long.numberOfLeadingZeros(bytes | 1)) / 10, SIZES.size() - 1);
+        return (unit == 0 ? Long.toString(bytes) : tenths(bytes / Math.pow(1024, unit))) + " " + SIZES.get(unit);
+    }
+
+    static String tenths(double value) {
+        return BigDecimal.valueOf(Math.round(value * 10), 1).toPlainString();
+    }
+
+    /** As in GNU's tools, 1MB is 1000 kB, and 1M and 1MiB are 1024 KiB. */
+    public static long parseSize(String text) {
+        Matcher size = SIZE.matcher(text);
+        if (!size.matches()) {
+            throw new IllegalArgumentException("'%s' is no size such as 4096, 512MiB or 10GB".formatted(text));
+        }
+        int power = size.group(2) == null ? 0 : 1 + "kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT));
+        long unit = (long) Math.pow("b".equalsIgnoreCase(size.group(3)) ? 1000 : 1024, power);
+        long number = Long.parseLong(size.group(1));
+        if (number > Long.MAX_VALUE / unit) {
+            throw new IllegalArgumentException("'%s' is too large".formatted(text));
+        }
+        return number * unit;
+    }
+
+    public static Duration parseSpan(String text) {
+        Matcher span = SPAN.matcher(text);
+        if (!span.matches()) {
+            throw new IllegalArgumentException("'%s' is no time span such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
+        }
+        ChronoUnit unit = switch (span.group(2)) {
+            case "ms" -> ChronoUnit.MILLIS;
+            case "s" -> ChronoUnit.SECONDS;
+            case "m" -> ChronoUnit.MINUTES;
+            case "h" -> ChronoUnit.HOURS;
+            default -> ChronoUnit.DAYS;
+        };
+        return Duration.of(Long.parseLong(span.group(1)), unit);
+    }
+
+    /** A time with its zone, or a span that counts back from now. */
+    public static Instant parseTime(String text) {
+        if (SPAN.matcher(text).matches()) {
+            Instant then = Instant.now().minus(parseSpan(text));
+            return then.isBefore(Instant.EPOCH) ? Instant.EPOCH : then;
+        }
+        try {
+            return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "'%s' is neither a time with its zone (2026-01-31T12:00:00Z) nor an age (90m)".formatted(text), e);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+# Completion of mq for fish: mq completion fish > ~/.config/fish/completions/mq.fish
+function __mq_complete
+    set -l words (commandline -opc)
+    set -l begun (commandline -ct)
+    set -l found ($words[1] __complete $words[2..] "$begun" 2>/dev/null)
+    if test "$found[1]" = :files
+        __fish_complete_path "$begun"
+    else
+        string join \n -- $found
+    end
+end
+complete -c mq -f -a '(__mq_complete)'

@@ -1,0 +1,38 @@
+package io.mq.cli;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class CompleterTest extends WithRecordingNode {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            to                          | topic
+            topic de                    | describe delete
+            topic describe ''           | orders
+            consume --count 1 -e o      | orders
+            consume orders --gro        | --group
+            consume orders -g ''        | billing
+            consume orders --group=b    | --group=billing
+            group seek billing ''       | orders
+            group list --state s        | stuck
+            backup save orders x        | :files
+            """)
+    void offersWhatMayStandAtTheCursor(String typed, String offered) {
+        answers = request -> "{\"topics\": [{\"name\": \"orders\"}, {\"name\": \"o$(id)\"}], \"groups\": [\"billing\"]}";
+
+        assertThat(mq.run("__complete " + typed).ok().lines()).containsExactly(offered.split(" "));
+    }
+
+    @Test
+    void asksTheNodeOfTheLineAndKeepsQuietAboutItsRefusal() {
+        status = 401;
+
+        TestShell.Result result = mq.run("__complete tail -s " + url + "/other or");
+
+        assertThat(result.ok() + result.errors()).isEmpty();
+        assertThat(asked).containsExactly("GET /other/api/v1/topics?prefix=or");
+    }
+}

@@ -1,0 +1,77 @@
+package io.mq.cli;
+
+import org.junit.jupiter.api.BeforeEach;
+import java.nio.file.Files;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ContextCommandTest extends WithRecordingNode {
+
+    private Path file;
+
+    @BeforeEach
+    void useContext() throws IOException {
+        Files.writeString(mq.home().resolve("token"), "mq_secret");
+        mq.run("context add prod --use --token-file token --server " + url + "/prod").ok();
+        mq = mq.with("MQ_SERVER", "");
+        file = mq.home().resolve(".config/mq/contexts.json");
+    }
+
+    @Test
+    void secretIsUsedAndNeverShown() throws IOException {
+        mq.run("access me").ok();
+
+        assertThat(signedIn).containsExactly("Bearer mq_secret");
+        assertThat(mq.run("context list --json").ok()).contains("prod").doesNotContain("mq_secret");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+    }
+
+    @Test
+    void anotherAddressDoesNotGetTheSecret() {
+        mq.run("access me --server " + url).ok();
+        mq.with("MQ_SERVER", url).run("access me").ok();
+
+        assertThat(signedIn).isEmpty();
+    }
+
+    @Test
+    void optionComesBeforeVariableAndThatBeforeTheCurrentContext() {
+        mq.run("context add test --server " + url + "/test").ok();
+
+        mq.with("MQ_CONTEXT", "test").run("cluster describe").ok();
+        mq.with("MQ_SERVER", url).run("--context prod cluster describe").ok();
+
+        assertThat(asked).containsExactly("GET /test/api/v1/cluster", "GET /prod/api/v1/cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster drain n1", "cluster remove n1", "topic delete t", "topic shred t", "group delete g", "group seek g --to latest", "user delete al", "dead-letters discard g t --all"})
+    void contextNeverRedirectsSilentlyWhatRemoves(String command) {
+        String target = url + "/prod (context prod)";
+
+        assertThat(mq.onTerminal().run(command, "\n").failed(1)).contains(target + "? [y/N]");
+        assertThat(asked).allMatch(request -> request.startsWith("GET") || request.contains("\"dryRun\":true"));
+        assertThat(mq.run(command).failed(0)).contains(target);
+        assertThat(mq.onTerminal().run(command + " --yes").failed(0)).contains(target);
+        mq.onTerminal().run(command, "y\n").ok();
+    }
+
+    @Test
+    void mistypedContextLeadsToNoOther() {
+        assertThat(mq.run("status --context prdo").failed(2)).contains("the nearest is 'prod'");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void damagedFileIsNamedAndLeftAlone() throws IOException {
+        Files.writeString(file, "{\"contexts\":");
+
+        assertThat(mq.run("context add other").failed(1)).contains(file + " is not JSON");
+        assertThat(file).hasContent("{\"contexts\":");
+    }
+}

@@ -1,0 +1,54 @@
+package io.mq.cli;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MistakesTest extends WithRecordingNode {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            topci list                       | the nearest is 'mq topic'
+            topci --help                     | the nearest is 'mq topic'
+            pubilsh orders text              | the nearest is 'mq publish'
+            topic lsit                       | the nearest is 'mq topic list'
+            list topics                      | the nearest is 'mq topic list'
+            redrive billing                  | the nearest is 'mq dead-letters redrive'
+            deadletters list                 | the nearest is 'mq dead-letters'
+            topic create t --partitons 3     | the nearest is '--partitions'
+            group seek g --to 0 --dryrun     | the nearest is '--dry-run'
+            zebra                            | 'mq --help' lists
+            topic                            | needs one of: list, describe
+            topic delete                     | usage: mq topic delete TOPIC
+            publish orders two words         | 'words' is a word too many
+            -P -t orders                     | 'mq publish TOPIC'
+            consume -t orders                | the topic is an argument
+            consume orders -o -5             | mq tail TOPIC -n 5
+            list queues                      | 'mq group list'
+            declare queue name=jobs          | a queue is a topic with a queue group
+            purge queue name=jobs            | --to latest
+            status --password=hunter2        | has no option --password; others could read it
+            consume t --from 2026-01-31      | a time with its zone
+            consume t --count -1             | not a whole number
+            consume t --format %x            | none of %s
+            consume t --group g --exec ''    | would acknowledge every message
+            publish t x -H a=1 -H a=2        | given twice
+            publish t ? --encoding base64    | not base64
+            topic alter t                    | say what is to change
+            topic alter t --retention-bytes x | no size such as
+            dead-letters discard g t         | say which
+            """)
+    void wrongCallGetsOneLineOfAdviceAndAsksNobody(String line, String advice) {
+        TestShell.Result result = mq.run(line);
+
+        assertThat(result.failed(2)).startsWith("mq: ").contains(advice).hasLineCount(1);
+        assertThat(result.output()).isEmpty();
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void wrongWordIsRepeatedAsPlainText() {
+        assertThat(mq.run("topic '\033]0;x\007\n'").failed(2)).contains("'\\u001b]0;x\\u0007\\n'");
+    }
+}

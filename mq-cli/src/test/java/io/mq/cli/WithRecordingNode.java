@@ -1,0 +1,51 @@
+package io.mq.cli;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CopyOnWriteArrayList;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.function.UnaryOperator;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+
+/** For tests of what is asked of a node, and of whom. What a real node answers is a matter of the system tests. */
+public abstract class WithRecordingNode {
+
+    protected final List<String> asked = new CopyOnWriteArrayList<>();
+    protected final List<String> signedIn = new CopyOnWriteArrayList<>();
+    protected volatile int status = 200;
+    protected volatile UnaryOperator<String> answers = request -> "{}";
+    protected String url;
+    protected TestShell mq;
+    private HttpServer node;
+
+    @BeforeEach
+    protected void startNode(@TempDir Path home) throws IOException {
+        node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        node.createContext("/", this::answer);
+        node.start();
+        url = "http://127.0.0.1:" + node.getAddress().getPort();
+        mq = TestShell.in(home, url);
+    }
+
+    protected void answer(HttpExchange exchange) throws IOException {
+        String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+        String request = (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body).strip();
+        asked.add(request);
+        signedIn.addAll(exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
+        exchange.sendResponseHeaders(status, 0);
+        exchange.getResponseBody().write(answers.apply(request).getBytes(UTF_8));
+        exchange.close();
+    }
+
+    @AfterEach
+    protected void stopNode() {
+        node.stop(0);
+    }
+}

@@ -1,0 +1,149 @@
+package io.mq.cli.node;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.Base64;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.net.ServerSocket;
+import java.net.Socket;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.mq.cli.TestShell;
+import java.net.URI;
+import java.io.UncheckedIOException;
+import io.mq.cli.WithRecordingNode;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+
+/** TLS, sign-in and paging of the commands that ask a node. */
+class RestClientTest extends WithRecordingNode {
+
+    private static TestCertificate certificate;
+
+    private HttpsServer secure;
+    private String secureUrl;
+
+    @BeforeAll
+    static void makeCertificate(@TempDir Path directory) throws Exception {
+        certificate = TestCertificate.create(directory);
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        Files.copy(certificate.pem(), mq.home().resolve("ca.pem"));
+        Files.writeString(mq.home().resolve("password"), "naïve pass \n");
+        Files.writeString(mq.home().resolve("token"), "mq_secret\n");
+        Files.writeString(mq.home().resolve("two-lines"), "mq_secret\nX-Other: header\n");
+        secure = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(certificate.server()));
+        secure.createContext("/", this::answer);
+        secure.start();
+        secureUrl = "https://127.0.0.1:" + secure.getAddress().getPort();
+    }
+
+    @AfterEach
+    void stop() {
+        secure.stop(0);
+    }
+
+    private TestShell.Result describe(String address, String options) {
+        return mq.run("cluster describe --url " + address + " " + options);
+    }
+
+    @Test
+    void userSignsInOverTls() {
+        describe(secureUrl, "--ca ca.pem --user=zoë --password-file password").ok();
+
+        assertThat(signedIn).containsExactly("Basic " + Base64.getEncoder().encodeToString("zoë:naïve pass ".getBytes(UTF_8)));
+    }
+
+    @Test
+    void tokenSignsInWithoutTlsOnThisMachine() {
+        describe(url, "--token-file token").ok();
+
+        assertThat(signedIn).containsExactly("Bearer mq_secret");
+    }
+
+    @Test
+    void nodeThatNobodyVouchesForIsToldNothing() {
+        assertThat(describe(secureUrl, "--token-file token").failed(1)).contains("no TLS with " + secureUrl, "--ca");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void nodeWithTheCertificateOfAnotherNameIsToldNothing() {
+        assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem").failed(1)).contains("no TLS");
+        assertThat(asked).isEmpty();
+    }
+
+    /** Asks the test's own server by an address that need not be this machine's. */
+    @Test
+    void secretsAreNotSentToOtherMachinesInPlainText() {
+        assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token").failed(2)).contains("not sent in plain text");
+        assertThat(asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://localhost:8080, true", "http://127.0.0.1, true", "http://[::1]:8080, true", "https://mq.example.com, true",
+        "http://mq.example.com:8080, false", "http://127.0.0.1.example.com, false", "http://localhost.example.com, false"})
+    void onlyTlsAndThisMachineArePrivate(URI address, boolean isPrivate) {
+        assertThat(Target.isPrivate(address)).isEqualTo(isPrivate);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, http://n1:8080", "n1:81, http://n1:81", "[::1], http://[::1]:8080", "https://n1/, https://n1"})
+    void addressMayBeShort(String typed, URI address) {
+        assertThat(Target.address(typed)).isEqualTo(address);
+    }
+
+    @Test
+    void strangerIsToldHowToSignIn() {
+        status = 401;
+
+        assertThat(describe(url, "").failed(1)).contains("401", "--user or --token-file says who asks");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--token-file two-lines, has no token", "--ca token, expected PEM", "--user=zoë --token-file token, give one", "--user zoë:secret, has a colon"})
+    void wrongSignInIsRefusedWithoutItsSecret(String options, String reason) {
+        assertThat(describe(secureUrl, options).failed(2)).contains(reason).doesNotContain("secret");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void listHasAllPages() {
+        answers = request -> request.endsWith("pageToken=a%2B") ? "{\"topics\": [{\"name\": \"b\"}]}" : "{\"topics\": [{\"name\": \"a\"}], \"nextPageToken\": \"a+\"}";
+
+        assertThat(mq.run("topic list --names").ok()).isEqualTo("a\nb\n");
+    }
+
+    @Test
+    void addressThatSpeaksNoHttpIsNamedAsSuch() throws IOException {
+        try (ServerSocket grpc = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Void> answer = CompletableFuture.runAsync(() -> answerWithBinary(grpc));
+
+            assertThat(describe("127.0.0.1:" + grpc.getLocalPort(), "").failed(1)).contains("gives no HTTP answer").hasLineCount(1);
+            answer.join();
+        }
+    }
+
+    private static void answerWithBinary(ServerSocket server) {
+        try (Socket client = server.accept()) {
+            client.getOutputStream().write(new byte[] {0, 0, 18, 4, 0, 0, 0, 0, 0, '\r', '\n'});
+            client.getInputStream().read();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.mq.cli.shell;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class UnitsTest {
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0 B", "1kB, 1000, 1000 B", "1536k, 1572864, 1.5 MiB", "2 GiB, 2147483648, 2.0 GiB"})
+    void sizesAreReadAndShown(String typed, long bytes, String shown) {
+        assertThat(Units.parseSize(typed)).isEqualTo(bytes);
+        assertThat(Units.size(bytes)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1,000", "1.5G", "-1", "99999999999T"})
+    void doubtfulSizeIsRefused(String typed) {
+        assertThatThrownBy(() -> Units.parseSize(typed)).hasMessageContaining(typed);
+    }
+
+    @Test
+    void timeCountsInItsZone() {
+        assertThat(Units.parseTime("2026-01-31 13:00+01:00")).isEqualTo("2026-01-31T12:00:00Z");
+    }
+}
