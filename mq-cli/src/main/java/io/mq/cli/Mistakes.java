@@ -1,5 +1,7 @@
 package io.mq.cli;
 
+import io.mq.cli.command.StatusCommand;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import io.mq.cli.shell.ExitException;
@@ -18,7 +20,7 @@ final class Mistakes {
     private static final String SERVER = "--server names a node's HTTP address";
     private static final String PEEK = "'mq message search TOPIC' shows messages without consuming them";
 
-    /** Words of kcat, Kafka's tools, nats and rabbitmqadmin, for which mq has another way and not just another name. */
+    /** Words of kcat, Kafka's tools, nats and rabbitmqadmin for which mq has another way; some hold for one verb. */
     private static final Map<String, String> FOREIGN = Map.ofEntries(
             Map.entry("-P", "'mq publish TOPIC' publishes"),
             Map.entry("-C", "'mq consume TOPIC' consumes"),
@@ -29,9 +31,19 @@ final class Mistakes {
             Map.entry("--bootstrap-server", SERVER),
             Map.entry("--host", SERVER),
             Map.entry("--password", "others could read it there: use MQ_PASSWORD or --password-file"),
-            Map.entry("queue", QUEUE),
+            Map.entry("--subjects", "a topic has one name; a group chooses among its messages with --filter"),
+Map.entry("--replicas", "a cluster keeps as many copies of each topic as its replication factor says"),
+Map.entry("--max-bytes", "--retention-bytes bounds each partition"),
+Map.entry("publish --count", "'seq 100 | mq publish TOPIC' publishes many messages"),
+Map.entry("--last", "'mq tail TOPIC -n 1' begins with the last message"),
+Map.entry("--new", "'mq tail TOPIC -n 0' prints only new messages"),
+Map.entry("--raw", "a file or pipe gets bare payloads anyway"),
+Map.entry("--to-earliest", "write --to earliest"),
+Map.entry("--to-latest", "write --to latest"),
+Map.entry("delete -f", "--force does not ask first"),
+Map.entry("queue", QUEUE),
             Map.entry("queues", "'mq group list' shows queue groups, and what waits for them"),
-            Map.entry("view", PEEK),
+            Map.entry("view", PEEK), Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
             Map.entry("get", PEEK),
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' takes the next message"),
             Map.entry("purge", "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' drops messages"));
@@ -50,7 +62,7 @@ final class Mistakes {
 
     static ExitException explain(ParameterException e) {
         CommandSpec command = e.getCommandLine().getCommandSpec();
-        return ExitException.wrongCall(unmatched(command).orElse(e.getMessage() + "; " + usage(command)));
+        return ExitException.wrongCall(unmatched(command).orElse(e.getMessage() + (e.getValue() == null ? "; " + usage(command) : "")));
     }
 
     /** Of the first word that nothing has taken, since other mistakes tend to follow from it. */
@@ -63,7 +75,8 @@ final class Mistakes {
         if (word.startsWith("-")) {
             // Its value may be a secret.
             String option = word.replaceFirst("(?s)=.*", "");
-            return "'%s' has no option %s; %s".formatted(command.qualifiedName(), option, FOREIGN.getOrDefault(option, Spelling.advice(option, Grammar.longOptions(command), help(command))));
+            String advice = FOREIGN.getOrDefault(option, Spelling.advice(option, Grammar.longOptions(command), help(command)));
+return "'%s' has no option %s; %s".formatted(command.qualifiedName(), option, FOREIGN.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
             return "'%s' is a word too many; %s".formatted(word, usage(command));
@@ -75,7 +88,7 @@ final class Mistakes {
         List<String> words = command.root().commandLine().getParseResult().originalArgs();
         String following = words.stream().dropWhile(other -> !other.equals(word)).skip(1).findFirst().orElse("");
         Map<String, CommandLine> known = command.subcommands();
-        Optional<CommandLine> swapped = Optional.ofNullable(known.get(following)).map(noun -> noun.getSubcommands().get(word));
+        Optional<CommandLine> swapped = Optional.ofNullable(known.get(following)).map(noun -> noun.getCommand() instanceof StatusCommand ? noun : noun.getSubcommands().get(word));
         Optional<CommandLine> withNoun = known.values().stream().map(noun -> noun.getSubcommands().get(word)).filter(Objects::nonNull).findFirst();
         return swapped.map(Mistakes::nearest)
                 .or(() -> Optional.ofNullable(FOREIGN.get(word)))

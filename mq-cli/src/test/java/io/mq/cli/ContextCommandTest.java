@@ -35,6 +35,8 @@ class ContextCommandTest extends WithRecordingNode {
     void anotherAddressDoesNotGetTheSecret() {
         mq.run("access me --server " + url).ok();
         mq.with("MQ_SERVER", url).run("access me").ok();
+mq.run("context add prod --server " + url).ok();
+mq.run("access me").ok();
 
         assertThat(signedIn).isEmpty();
     }

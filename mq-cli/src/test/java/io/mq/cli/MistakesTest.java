@@ -25,6 +25,14 @@ class MistakesTest extends WithRecordingNode {
             -P -t orders                     | 'mq publish TOPIC'
             consume -t orders                | the topic is an argument
             consume orders -o -5             | mq tail TOPIC -n 5
+            tail -5 orders                   | write -n 5
+            pub orders hi --count 3          | seq 100
+            sub orders --last                | mq tail
+            stream rm -f orders              | --force
+            stream add t --subjects t.*      | --filter
+            stream backup orders file        | mq backup save
+            group reset g --to-earliest      | --to earliest
+            show overview                    | the nearest is 'mq status'
             list queues                      | 'mq group list'
             declare queue name=jobs          | a queue is a topic with a queue group
             purge queue name=jobs            | --to latest

@@ -1,5 +1,7 @@
 package io.mq.cli.command;
 
+import java.time.Duration;
+
 import picocli.CommandLine.Command;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -43,13 +45,16 @@ public final class ConsumeCommand implements Runnable {
     @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: all.")
     private Integer partition;
 
-    @Option(names = {"--count", "-n", "-c"}, paramLabel = "N", description = "End after so many.")
+    @Option(names = {"--count", "-n", "-c", "--max-messages"}, paramLabel = "N", description = "End after so many.")
     private Long count = Long.MAX_VALUE;
 
     @Option(names = {"--exit", "-e"}, description = "End with what is there, instead of waiting for more.")
     private boolean exitsAtEnd;
 
-    @Option(names = "--exec", paramLabel = "COMMAND", description = "Have sh run this for each message.")
+    @Option(names = "--timeout", paramLabel = "SPAN", description = "End when nothing has come for so long, such as 5s.")
+private Duration timeout;
+
+@Option(names = "--exec", paramLabel = "COMMAND", description = "Have sh run this for each message.")
     private String command;
 
     @Option(names = "--concurrency", paramLabel = "N", description = "Commands at a time, in a queue group. Default: 1.")
@@ -96,7 +101,7 @@ public final class ConsumeCommand implements Runnable {
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
             shell.note("The group goes on where it has left off, whatever --from says; 'mq group seek' moves it.");
         }
-        if (!exitsAtEnd && count == Long.MAX_VALUE && !isQuiet) {
+        if (!exitsAtEnd && count == Long.MAX_VALUE && timeout == null && !isQuiet) {
             shell.hint("Reading '" + topic + "' until Ctrl-C; --exit would end with what is there.");
         }
         if (isQueue) {
@@ -114,7 +119,7 @@ public final class ConsumeCommand implements Runnable {
         Values.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency is 1 to " + CONCURRENCY_MAX);
         Values.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
         Values.require(command == null || !print.isGiven(), "--format and --key-separator do not go with --exec");
-        return new Reading(topic, member, Optional.ofNullable(partition), from == null ? Position.EARLIEST : from, count, exitsAtEnd);
+        return new Reading(topic, member, Optional.ofNullable(partition), from == null ? Position.EARLIEST : from, count, exitsAtEnd, Optional.ofNullable(timeout));
     }
 
     private boolean hasCommitted(Json known) {

@@ -14,12 +14,12 @@ import io.mq.cli.node.Target;
         footer = "They are in ~/.config/mq/contexts.json, which only you may read.")
 public record ContextCommand(Call call) {
 
-    @Command(name = "add", aliases = {"create", "save"}, description = "Save --server, --ca and the sign-in; what is left out of a known context stays.")
+    @Command(name = "add", aliases = {"create", "save"}, description = "Save --server, --ca and the sign-in under a name, or change them.")
     void add(@Parameters(paramLabel = "NAME") String name,
             @Option(names = {"--use", "--select"}, description = "Make it the current one.") boolean isToUse) {
         Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context's name has letters, digits and _ . @ -");
         ContextStore store = store();
-        Target target = call.target().over(Optional.of(name).filter(store.names()::contains).map(store::get));
+        Target target = call.target().amend(Optional.of(name).filter(store.names()::contains).map(store::get));
         store.put(name, target);
         if (isToUse) {
             store.use(Optional.of(name));

@@ -53,7 +53,7 @@ public record GroupCommand(Call call) {
             @Option(names = "--topic", paramLabel = "TOPIC", description = "Only those that read it.") String topic,
             @Option(names = "--state", paramLabel = "active|waiting|stuck|idle", description = "Only those in this state.") String state) {
         Route route = options.route("groups").with("topic", topic).with("state", state);
-        options.show(call, "groups", call.rest().list(route, "summaries"), "No such groups. 'mq consume TOPIC --group NAME' begins one.",
+        options.show(call, "groups", call.rest().list(route, "summaries"), "'mq consume TOPIC --group NAME' begins a group; --topic lists those that read a topic.",
                 "name", "ackMode", "state", "members", "lag", "lagSeconds", "trend", "delayed", "dead", "topics");
     }
 
@@ -95,7 +95,9 @@ public record GroupCommand(Call call) {
             @Option(names = "--to", required = true, paramLabel = "POSITION", description = Position.FORMS + ".") Position to,
             @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: all.") Integer partition,
             @Option(names = "--dry-run", description = "Only show what would be done.") boolean isDryRun) {
-        Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
+        // The seek alone would make a new group of a mistyped name.
+call.rest().get(Route.of("groups", name));
+Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
         if (topic == null && partition == null && to.offset().isEmpty()) {
             seek.with("allTopics", true);
         } else {

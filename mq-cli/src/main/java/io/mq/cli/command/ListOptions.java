@@ -35,7 +35,7 @@ final class ListOptions {
             List<String> names = rows.stream().map(row -> row.text("name")).toList();
             call.show(Json.of(name, names), report -> report.lines(names));
         } else {
-            call.list(name, rows, whereEmpty, columns);
+            call.list(name, rows, (prefix == null ? "No " + name : "No name begins with '" + prefix + "'") + ". " + whereEmpty, columns);
         }
     }
 }

@@ -32,7 +32,8 @@ final class MatchOptions {
     private Integer partition;
 
     Route route(String resource) {
-        Route route = Route.of("topics", topic, resource).with("text", text).with("key", key).with("filter", filter).with("partition", partition);
+        Values.require(text == null || !topic.matches("-\\d+"), "write -n " + topic.replace("-", "") + " for so many");
+Route route = Route.of("topics", topic, resource).with("text", text).with("key", key).with("filter", filter).with("partition", partition);
         for (Map.Entry<String, String> header : Header.byName(headers).entrySet()) {
             route = route.with("header." + header.getKey(), header.getValue());
         }

@@ -1,5 +1,7 @@
 package io.mq.cli.command;
 
+import java.io.File;
+
 import picocli.CommandLine.Command;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Draft;
@@ -85,6 +87,7 @@ public final class PublishCommand implements Runnable {
                 publishInput(format());
             } else {
                 publishOne(format().parse(text.getBytes(UTF_8)));
+if (new File(text).isFile()) { call.shell().hint("That was the file's name; --file publishes what is in it."); }
             }
         } catch (IllegalArgumentException e) {
             throw ExitException.wrongCall(e.getMessage());

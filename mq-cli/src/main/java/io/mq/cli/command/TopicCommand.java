@@ -24,7 +24,7 @@ public record TopicCommand(Call call) {
         @Option(names = "--retention-bytes", paramLabel = "SIZE", description = "How much each partition keeps, such as 10GiB; 0 for no limit.")
         private Size retentionBytes;
 
-        @Option(names = "--message-bytes-max", paramLabel = "SIZE", description = "The largest message.")
+        @Option(names = {"--message-bytes-max", "--max-msg-size"}, paramLabel = "SIZE", description = "The largest message.")
         private Size messageBytesMax;
 
         @Option(names = "--ttl", paramLabel = "SPAN", description = "How long a message is delivered, or forever.")
@@ -49,7 +49,7 @@ public record TopicCommand(Call call) {
 
     @Command(name = "list", aliases = {"ls", "report"}, description = "List topics with their sizes and rates.")
     void list(@Mixin ListOptions options) {
-        options.show(call, "topics", call.rest().list(options.route("topics"), "topics"), "No topics. 'mq topic create NAME' makes one.",
+        options.show(call, "topics", call.rest().list(options.route("topics"), "topics"), "'mq topic create NAME' makes one.",
                 "name", "partitions", "messages", "bytes", "publishedPerSecond", "groups", "lag", "dead");
     }
 

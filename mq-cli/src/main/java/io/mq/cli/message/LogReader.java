@@ -46,11 +46,12 @@ public final class LogReader {
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
-                while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
-                    stop.check();
-                    poll(consumer, finish);
-                }
-                return taken;
+long busyNanos = System.nanoTime();
+while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
+stop.check();
+if (poll(consumer, finish)) { busyNanos = System.nanoTime(); } else if (reading.hasTimedOutSince(busyNanos)) { break; } else if (reading.exitsAtEnd()) { finish.askNode(); }
+}
+return taken;
             } catch (ExitException e) {
                 throw reading.group().map(group -> e.leaving("group '%s' has moved on by %s".formatted(group, Units.count(taken, "message")))).orElse(e);
             }
@@ -65,7 +66,8 @@ public final class LogReader {
         return config.start(reading.from().toStart()).build();
     }
 
-    private void poll(Consumer consumer, FinishLine finish) {
+    /** @return whether the sink has taken anything */
+private boolean poll(Consumer consumer, FinishLine finish) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
         for (ConsumedMessage message : consumer.poll(POLL)) {
@@ -83,10 +85,8 @@ public final class LogReader {
         if (count > 0) {
             sink.flush();
             commit(consumer, next);
-            taken += count;
-        } else if (reading.exitsAtEnd()) {
-            finish.askNode();
-        }
+            taken += count; }
+return count > 0;
     }
 
     private void commit(Consumer consumer, Map<TopicPartition, Long> next) {

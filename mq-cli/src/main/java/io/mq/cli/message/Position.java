@@ -23,7 +23,9 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         if (text.matches("\\d{1,18}")) {
             return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
         }
-        if (text.matches("-\\d+")) {
+        // This is how kcat writes a time.
+if (text.matches("s@\\d{1,14}")) { return new Position(false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2))))); }
+if (text.matches("-\\d+")) {
             throw new IllegalArgumentException("'mq tail TOPIC -n %s' shows the last ones".formatted(text.substring(1)));
         }
         try {

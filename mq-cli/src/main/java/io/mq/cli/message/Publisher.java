@@ -39,7 +39,7 @@ public final class Publisher {
         }
 
         ExitException toExit() {
-            return ExitException.failed("line " + line + ": " + cause.getMessage());
+            return ExitException.failed("line " + line + ": " + Grpc.inWords(cause));
         }
     }
 

@@ -39,6 +39,8 @@ public final class QueueReader {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
+private final AtomicLong running = new AtomicLong();
+private volatile long busyNanos;
 
     public QueueReader(Reading reading, Sink sink, Shell shell) {
         this.reading = reading;
@@ -68,9 +70,11 @@ public final class QueueReader {
     }
 
     private void awaitEnd(RestClient rest, QueueWorker worker) {
+busyNanos = System.nanoTime();
         try {
             while (!shell.stop().comesWithin(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
-                if (worker.ended().isDone() || (reading.exitsAtEnd() && isDrained(rest))) {
+                boolean isIdle = running.get() == 0 && reading.hasTimedOutSince(busyNanos);
+if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
                     break;
                 }
             }
@@ -80,7 +84,7 @@ public final class QueueReader {
         try {
             worker.ended().join();
         } catch (CompletionException e) {
-            throw ExitException.failed(e.getCause().getMessage());
+            throw ExitException.failed(Grpc.inWords(e.getCause()));
         }
         shell.stop().check();
         if (failure.get() != null) {
@@ -99,16 +103,14 @@ public final class QueueReader {
         if (failure.get() != null || shell.stop().isRequested() || begun.incrementAndGet() > reading.messagesMax()) {
             throw giveBack();
         }
-        try {
-            sink.accept(Received.of(message));
+        running.incrementAndGet();
+try { sink.accept(Received.of(message));
             sink.flush();
         } catch (FailedMessageException e) {
             shell.note("mq: " + e.getMessage());
             throw e.verdict();
         } catch (RuntimeException e) {
-            failure.compareAndSet(null, e);
-            throw giveBack();
-        }
+            failure.compareAndSet(null, e); throw giveBack(); } finally { busyNanos = System.nanoTime(); running.decrementAndGet(); }
     }
 
     /** The worker is closed first, or the message would come straight back to it. */
@@ -119,7 +121,7 @@ public final class QueueReader {
 
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
-            shell.note("mq: message %s may come again: %s".formatted(new Place(message.partition(), message.offset()), refusal.getMessage()));
+            shell.note("mq: message %s may come again: %s".formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();
         }

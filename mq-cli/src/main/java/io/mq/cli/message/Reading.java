@@ -1,5 +1,7 @@
 package io.mq.cli.message;
 
+import java.time.Duration;
+
 import java.util.Optional;
 
 /**
@@ -8,15 +10,18 @@ import java.util.Optional;
  * @param partition empty for all
  * @param from holds where the group has committed nothing
  * @param exitsAtEnd whether it ends when there is no more, instead of waiting for new messages
+ * @param timeout ends it when no message has come for so long
  */
-public record Reading(String topic, Optional<String> group, Optional<Integer> partition, Position from, long messagesMax, boolean exitsAtEnd) {
+public record Reading(String topic, Optional<String> group, Optional<Integer> partition, Position from, long messagesMax, boolean exitsAtEnd, Optional<Duration> timeout) {
 
     /** Everything that the topic holds now. */
     public static Reading whole(String topic) {
-        return new Reading(topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true);
+        return new Reading(topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true, Optional.empty());
     }
 
-    boolean covers(int number) {
+    boolean hasTimedOutSince(long nanos) { return timeout.filter(span -> Duration.ofNanos(System.nanoTime() - nanos).compareTo(span) > 0).isPresent(); }
+
+boolean covers(int number) {
         return partition.isEmpty() || partition.get() == number;
     }
 }

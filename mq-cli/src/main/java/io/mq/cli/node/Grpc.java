@@ -14,6 +14,9 @@ public final class Grpc {
 
     private Grpc() {}
 
+/** Without the codes before it, which are for programs, and without the dump of a foreign answer behind it. */
+public static String inWords(Throwable failure) { return failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", ""); }
+
     /** Lends a client of the node that {@code rest} asks, signed in the same way. */
     public static <T> T with(RestClient rest, Function<MqClient, T> work) {
         // The client would log, with a stack trace, what the command is about to say in one line.
@@ -29,7 +32,7 @@ if ( Target.hasTls(target.server())) {
         try (MqClient client = builder.build()) {
             return work.apply(client);
         } catch (MqException e) {
-            throw ExitException.failed(e.reason().isEmpty() ? "gRPC at %s fails: %s; --grpc names another address".formatted(address, e.getMessage()) : e.getMessage());
+            throw ExitException.failed(e.reason().isEmpty() ? "gRPC at %s fails: %s; --grpc names another address".formatted(address, inWords(e)) : inWords(e));
         }
     }
 }

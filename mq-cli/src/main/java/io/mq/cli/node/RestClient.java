@@ -125,14 +125,14 @@ public final class RestClient {
 
     private String inWords(Json problem) {
         return switch (problem.text("reason")) {
-            case "TOPIC_NOT_FOUND" -> missing("topic", problem);
-            case "GROUP_NOT_FOUND" -> missing("group", problem);
+            case "TOPIC_NOT_FOUND" -> missing("topic", "topic", problem);
+            case "GROUP_NOT_FOUND" -> missing("group", "consumer_group", problem);
             default -> problem.text("detail");
         };
     }
 
-    private String missing(String kind, Json problem) {
-        return problem.object("metadata").find(kind)
+    private String missing(String kind, String member, Json problem) {
+        return problem.object("metadata").find(member)
                 .map(name -> "there is no %s '%s'; %s'mq %s create %s' makes it".formatted(kind, name,
                         Spelling.nearest(name, firstNames(kind, "")).map(near -> "the nearest is '" + near + "', and ").orElse(""), kind, name))
                 .orElse(problem.text("detail"));

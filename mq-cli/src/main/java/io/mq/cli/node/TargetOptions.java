@@ -41,8 +41,11 @@ private String grpc;
         return over(contextName().map(name -> ContextStore.open(shell).get(name)));
     }
 
-    /** What the options say, with the rest from a saved target. */
-    public Target over(Optional<Target> saved) {
+    /** A saved target as the options change it. With another address it begins anew, without the former secret. */
+public Target amend(Optional<Target> saved) { return over(saved.filter(former -> server == null || Target.address(server).equals(former.server()))); }
+
+/** What the options say, with the rest from a saved target. */
+private Target over(Optional<Target> saved) {
         return new Target(
                 Optional.ofNullable(server)
                         .map(Target::address)

@@ -1,0 +1,102 @@
+package io.mq.system.cli;
+
+import java.util.Arrays;
+import java.nio.file.Files;
+import java.util.zip.GZIPOutputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.stream.IntStream;
+import io.mq.cli.shell.Json;
+import java.util.List;
+import java.io.OutputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+abstract class BackupTests extends WithNode {
+
+    BackupTests(String url) {
+        super(url);
+    }
+
+    private List<String> contents() {
+        return IntStream.range(0, 3).mapToObj(partition -> run("consume NAME -e --json -p " + partition).ok().replaceAll("\"offset\":\\d+,\"timestamp\":\"[^\"]+\"", "")).toList();
+    }
+
+    @Test
+    void deletedTopicComesBackWithMessagesPartitionsAndSettings() {
+        run("topic create NAME -p 3 --retention 3d").ok();
+        run("publish NAME -K: -H a=b", numbers(3000).replace("\n", ":text\n")).ok();
+        run("publish NAME /wAK --encoding base64 -k gA==").ok();
+        Json config = json("topic alter NAME --message-bytes-max 2").object("config");
+        List<String> before = contents();
+
+        assertThat(json("backup save NAME file").number("messages")).isEqualTo(3001);
+        run("topic delete NAME").ok();
+        run("backup restore file").ok();
+
+        assertThat(contents()).isEqualTo(before);
+        assertThat(json("topic describe NAME").object("config")).isEqualTo(config);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--group", "--queue"})
+    void groupGoesOnAtItsMessageThoughOffsetsHaveChanged(String kind) {
+        run("topic create NAME --ttl 1d").ok();
+        run("publish NAME expired --ttl 1ms").ok();
+        patiently().until(() -> run("message get NAME 0").status() == 1);
+        run("publish NAME", "a\nb\nc\n").ok();
+        run("consume NAME -n 1 " + kind + " NAME").ok();
+        Json settings = json("group describe NAME").object("settings");
+        run("backup save NAME file").ok();
+        patiently().until(() -> run("group delete NAME").status() == 0);
+
+        run("backup restore file NAME-copy --groups").ok();
+
+        assertThat(run("consume NAME-copy -g NAME -e -f %o%s").ok()).isEqualTo("1b2c");
+        assertThat(json("group describe NAME").object("settings")).isEqualTo(settings);
+    }
+
+    @Test
+    void neitherFileNorTopicIsOverwritten() throws IOException {
+        topicWith("a\n");
+        Files.writeString(file("file"), "precious");
+
+        assertThat(run("backup save NAME file").failed(1)).contains("--force");
+        assertThat(file("file")).hasContent("precious");
+        run("backup save NAME file --force").ok();
+        assertThat(run("backup restore file").failed(1)).contains("already");
+        assertThat(run("consume NAME -e").ok()).isEqualTo("a\n");
+    }
+
+    @Test
+    void cutOrChangedFileRestoresNothing() throws IOException {
+        topicWith(numbers(1000));
+        run("backup save NAME file").ok();
+        byte[] whole = Files.readAllBytes(file("file"));
+        byte[] changed = whole.clone();
+        // The last eight bytes of gzip are its checksum and size.
+        changed[whole.length - 8] ^= 1;
+
+        for (byte[] damaged : List.of(changed, Arrays.copyOf(whole, whole.length / 2), Arrays.copyOf(whole, whole.length - 1), new byte[0])) {
+            Files.write(file("file"), damaged);
+
+            assertThat(run("backup restore file NAME-copy").failed(1)).contains("cannot be read");
+            assertThat(run("topic describe NAME-copy").failed(1)).contains("there is no topic");
+        }
+    }
+
+    @Test
+    void restoreThatTheNodeRefusesHalfWayLeavesNoTopic() throws IOException {
+        Json message = Json.of("timestamp", Instant.EPOCH).with("payload", "small");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
+            out.write(("{\"mqBackup\": 1, \"partitions\": 1}\n" + message + "\n").getBytes(UTF_8));
+            out.write((message.with("payload", "x".repeat((8 << 20) + 1)) + "\n").getBytes(UTF_8));
+        }
+
+        assertThat(run("backup restore file NAME").failed(1)).contains("line 3", "was deleted again");
+        assertThat(run("topic describe NAME").failed(1)).contains("there is no topic");
+    }
+}

@@ -1,0 +1,92 @@
+package io.mq.system.cli;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import io.mq.cli.shell.PrivateFiles;
+import io.mq.system.process.SecuredDirectory;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.mq.cli.TestShell;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import java.net.URI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.system.process.Login;
+import org.junit.jupiter.api.Nested;
+
+/** The command line on one real node, which encrypts, and serves with TLS and sign-in as well as without. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class CommandLineIT {
+
+    private static ServerProcess node;
+    private static Login administrator;
+    private static String plainUrl;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        Path keys = directory.resolve("master.key");
+        PrivateFiles.write(keys, "0123456789abcdef".repeat(4) + "\nspare " + "fedcba9876543210".repeat(4) + "\n");
+        ServerOptions options = ServerOptions.in(directory)
+                .with("mq.tls.accept-plain", "true")
+                .with("mq.access.sign-in", "optional")
+                .with("mq.encryption.master-key-file", keys.toString());
+        administrator = SecuredDirectory.secure(options);
+        node = ServerProcess.start(options);
+        plainUrl = "http://127.0.0.1:" + URI.create(node.httpUrl()).getPort();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** JUnit runs it before the nested classes, so the node is as new as the reference says. */
+    @Test
+    void examplesOfTheManualDoWhatItSays(@TempDir Path home) throws Exception {
+        Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);
+
+        assertThat(examples.run(Path.of("../docs/reference/cli.md"))).isGreaterThan(70);
+        assertThat(examples.run(Path.of("../docs/how-to/use-the-command-line.md"))).isGreaterThan(20);
+    }
+
+    @Nested
+    class Messages extends MessageTests {
+        Messages() { super(plainUrl); }
+    }
+
+    @Nested
+    class Backup extends BackupTests {
+        Backup() { super(plainUrl); }
+    }
+
+    @Nested
+    class Processes extends ProcessTests {
+        Processes() { super(plainUrl); }
+    }
+
+    @Nested
+    class SignedIn extends WithNode {
+        SignedIn() { super(plainUrl.replace("http:", "https:")); }
+
+        @Test
+        void contextSignsInOverTlsForRestAndGrpc() throws IOException {
+            String trust = " --server %s --ca '%s'".formatted(url, administrator.authorities().orElseThrow());
+            mq = mq.with("MQ_SERVER", "");
+            run("context add admin --use --user admin --password-file '" + administrator.secret().orElseThrow() + "'" + trust).ok();
+            topicWith("by password\n");
+            Files.writeString(file("token"), json("access create-token job --only 'publish topic:NAME'").text("secret"));
+            run("context add job --token-file token" + trust).ok();
+
+            run("publish NAME --context job", "by token\n").ok();
+
+            assertThat(run("consume NAME --exit --context job").failed(1)).contains("consume");
+            assertThat(run("consume NAME --exit").ok()).isEqualTo("by password\nby token\n");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.mq.system.cli;
+
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import io.mq.cli.TestShell;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.regex.MatchResult;
+
+/**
+ * Runs the lines of a page that begin with {@code $}. Each has to succeed, and to print what stands below it, if
+ * anything does. Times, rates, ids and {@code …} stand for any; later commands get the ids that were really printed.
+ */
+final class Examples {
+
+    private static final Pattern EXAMPLE = Pattern.compile("^\\$ (.*)\n((?:[^$#`\n].*\n)*)", Pattern.MULTILINE);
+    private static final Pattern REDIRECTED = Pattern.compile("mq (.*?)(?: ([<>]) ([\\w.]+))?");
+    private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{16}\\b|\\b\\d+-\\d+\\.\\d+-\\d+\\b");
+
+    /** The page says that a single node refuses these. */
+    private static final Pattern FOR_CLUSTERS = Pattern.compile("mq cluster (drain|resume|transfer|remove) .*");
+
+    private final TestShell mq;
+    private final String url;
+    private final Map<String, String> ids = new HashMap<>();
+
+    Examples(TestShell mq, String url) {
+        this.mq = mq;
+        this.url = url;
+    }
+
+    /** @return how many there were */
+    int run(Path page) throws IOException {
+        List<MatchResult> examples = EXAMPLE.matcher(Files.readString(page).replace("http://127.0.0.1:8080", url)).results().toList();
+        for (MatchResult example : examples) {
+            String line = ID.matcher(example.group(1)).replaceAll(id -> ids.get(id.group()));
+            if (line.matches("mq \\S+ list.*")) {
+                // The figures of lists are samples.
+                WithNode.patiently().untilAsserted(() -> check(line, example.group(2)));
+            } else {
+                check(line, example.group(2));
+            }
+        }
+        return examples.size();
+    }
+
+    private void check(String line, String shown) throws IOException {
+        TestShell.Result result = new TestShell.Result(0, new byte[0], "");
+        for (String stage : line.split(" \\| ")) {
+            result = stage(stage, result.ok().getBytes(UTF_8));
+        }
+        if (FOR_CLUSTERS.matcher(line).matches()) {
+            assertThat(result.failed(1)).contains("belongs to no cluster");
+            return;
+        }
+        assertThat(result.status()).as("%s: %s", line, result.errors()).isZero();
+        if (shown.isEmpty()) {
+            return;
+        }
+        // The reader's node is at the usual address, which is not announced.
+        String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
+        assertThat(general(printed)).as(line).matches(Pattern.quote(general(shown)).replace("…", "\\E.+\\Q"));
+        Matcher real = ID.matcher(printed);
+        ID.matcher(shown).results().filter(id -> real.find()).forEach(id -> ids.put(id.group(), real.group()));
+    }
+
+    private static String general(String text) {
+        return ID.matcher(text).replaceAll("ID").replaceAll("[\\d-]{10}T[\\d:.]+Z", "TIME").replaceAll("\\d+\\.\\d\\b", "RATE").replaceAll(" +", " ");
+    }
+
+    private TestShell.Result stage(String command, byte[] input) throws IOException {
+        Matcher ours = REDIRECTED.matcher(command);
+        if (!ours.matches()) {
+            Process process = new ProcessBuilder("sh", "-c", command).directory(mq.home().toFile()).start();
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input);
+            }
+            byte[] output = process.getInputStream().readAllBytes();
+            return new TestShell.Result(process.onExit().join().exitValue(), output, "");
+        }
+        TestShell.Result result = mq.run(ours.group(1), "<".equals(ours.group(2)) ? Files.readAllBytes(mq.home().resolve(ours.group(3))) : input);
+        if (">".equals(ours.group(2))) {
+            assertThat(Files.write(mq.home().resolve(ours.group(3)), result.bytes())).as(command).isNotEmptyFile();
+        }
+        return result;
+    }
+}

@@ -1,0 +1,172 @@
+package io.mq.system.cli;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import io.mq.system.process.ServerOptions;
+import org.junit.jupiter.api.Test;
+import io.mq.cli.TestShell;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** What only a process shows: pipes that break, signals, a terminal, a shell that completes. */
+abstract class ProcessTests extends WithNode {
+
+    private static final Path JAR = Path.of("../mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
+    private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
+
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    ProcessTests(String url) {
+        super(url);
+    }
+
+    /** A build in the background ignores SIGINT or SIGHUP, and its children would inherit that. */
+    @BeforeEach
+    void install() throws IOException {
+        Files.writeString(file("mq"), """
+                #!/bin/sh
+                exec env --default-signal '%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 $JVM -jar '%s' "$@"
+                """.formatted(JAVA, JAR));
+        Files.setPosixFilePermissions(file("mq"), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @AfterEach
+    void endProcesses() {
+        started.forEach(process -> process.descendants().forEach(ProcessHandle::destroyForcibly));
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private Process bash(String script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-o", "pipefail", "-c", script.replace("NAME", name)).directory(mq.home().toFile()).redirectError(file("errors").toFile());
+        builder.environment().clear();
+        builder.environment().putAll(mq.with("PATH", mq.home() + ":" + System.getenv("PATH")).environment());
+        Process process = builder.start();
+        started.add(process.toHandle());
+        return process;
+    }
+
+    /** @return what it has said in error */
+    private String ends(Process process, int status) throws IOException {
+        patiently().until(() -> !process.isAlive());
+        return new TestShell.Result(process.exitValue(), new byte[0], Files.readString(file("errors"))).failed(status);
+    }
+
+    private static void signal(String signal, Process process) throws IOException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().onExit().join().exitValue()).isZero();
+    }
+
+    private static void type(Process process, String text) throws IOException {
+        process.getOutputStream().write(text.getBytes(UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    private void awaitIn(String path, String text) {
+        patiently().untilAsserted(() -> assertThat(file(path)).content(UTF_8).contains(text));
+    }
+
+    @Test
+    void readerThatLeavesEndsItQuietly() throws IOException {
+        topicWith(numbers(200_000));
+
+        assertThat(ends(bash("mq consume NAME | head -1 > out"), 141)).isEmpty();
+        assertThat(file("out")).hasContent("0");
+    }
+
+    @Test
+    void whatABrokenPipeOrFullDiskDoesNotTakeStaysWithItsGroup() throws IOException {
+        topicWith("a\n");
+        Process unread = bash("read go; exec mq consume NAME --queue NAME");
+        unread.getInputStream().close();
+        type(unread, "\n");
+
+        assertThat(ends(unread, 141)).contains("the output was closed; 0 messages acknowledged");
+        assertThat(ends(bash("mq consume NAME -g NAME-log > /dev/full"), 1)).contains("No space left");
+        assertThat(json("consume NAME -g NAME -n 1").number("attempt")).isOne();
+        assertThat(run("consume NAME -g NAME-log -e").ok()).isEqualTo("a\n");
+    }
+
+    @Test
+    void ctrlCPublishesNoHalfLineAndSaysHowFarItCame() throws IOException {
+        run("topic create NAME").ok();
+        Process publish = bash("exec mq publish NAME");
+        type(publish, "a\nb\nhalf a li");
+        patiently().until(() -> json("topic describe NAME").number("messages") == 2);
+
+        signal("INT", publish);
+
+        assertThat(ends(publish, 130)).isEqualTo("mq: stopped; all up to line 2 is published, and no more\n");
+        assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
+    }
+
+    @Test
+    void tailFollowsUntilCtrlC() throws IOException {
+        topicWith("old\n");
+        Process tail = bash("exec mq tail NAME > out");
+        awaitIn("out", "old\n");
+        run("publish NAME new").ok();
+        awaitIn("out", "old\nnew\n");
+
+        signal("INT", tail);
+
+        assertThat(ends(tail, 130)).isEqualTo("mq: stopped\n");
+    }
+
+    @Test
+    void sigtermLetsTheRunningCommandFinish() throws IOException {
+        topicWith("a\n");
+
+        String errors = ends(bash("exec mq consume NAME -g NAME --exec 'kill $PPID; sleep 0.5; cat' > out"), 143);
+
+        assertThat(errors).contains("stopped; 1 message acknowledged");
+        assertThat(file("out")).hasContent("a");
+        assertThat(json("group why NAME NAME 0").text("state")).isEqualTo("done");
+    }
+
+    @Test
+    void closedTerminalEndsItWithWhatItHasShownCommitted() throws IOException {
+        topicWith("red \033[31m\n");
+        Process terminal = bash("exec script -qc 'exec mq consume NAME -g NAME 2> said' /dev/null > screen");
+        awaitIn("screen", "red \\u001b[31m");
+        started.addAll(terminal.descendants().toList());
+
+        signal("KILL", terminal);
+
+        awaitIn("said", "stopped; group '" + name + "' has moved on by 1 message");
+        assertThat(json("group describe NAME").number("lag")).isZero();
+    }
+
+    @Test
+    void bashCompletesATopicBehindAnAddress() throws IOException {
+        run("topic create NAME-whole").ok();
+        Files.writeString(file("mq.bash"), run("completion bash").ok());
+
+        ends(bash(". mq.bash; COMP_LINE=\"mq tail --server=$MQ_SERVER NAME\"; COMP_POINT=${#COMP_LINE};"
+                + " _mq; echo \"${COMPREPLY[@]}\" > out"), 0);
+
+        assertThat(file("out")).hasContent(name + "-whole");
+    }
+
+    @Test
+    void tableComesFromTheClassArchiveAndWithoutGrpc() throws IOException {
+        ends(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
+
+        ends(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
+
+        assertThat(file("classes")).content().contains("RestClient source: shared objects file").doesNotContain("io.grpc.", "GroupCommand$");
+    }
+
+    @Test
+    void jarOfTheServerHasTheSameCommands() throws IOException {
+        run("topic create NAME").ok();
+
+        ends(bash("'%s' -jar '%s' topic list --names > out".formatted(JAVA, ServerOptions.in(mq.home()).jar())), 0);
+
+        assertThat(file("out")).content().contains(name);
+    }
+}

@@ -1,0 +1,65 @@
+package io.mq.system.cli;
+
+import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Collectors;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import io.mq.cli.shell.Json;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import io.mq.cli.TestShell;
+
+import io.mq.system.process.AtExit;
+import io.mq.system.process.Login;
+import java.util.HexFormat;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.TestInfo;
+
+/** What each test of the command line has: the node of {@link CommandLineIT}, a home, and a name for topic and group. */
+abstract class WithNode {
+
+    final String url;
+    TestShell mq;
+    String name;
+
+    WithNode(String url) {
+        this.url = url;
+    }
+
+    @BeforeEach
+    void enter(@TempDir Path home, TestInfo test) {
+        mq = TestShell.in(home, url);
+        name = test.getTestMethod().orElseThrow().getName() + Integer.toHexString(test.getDisplayName().hashCode());
+    }
+
+    /** @param line with {@code NAME} for this test's name */
+    TestShell.Result run(String line) {
+        return run(line, "");
+    }
+
+    TestShell.Result run(String line, String input) {
+        return mq.run(line.replace("NAME", name), input);
+    }
+
+    Json json(String line) {
+        return Json.parse(run(line + " --json").ok()).orElseThrow();
+    }
+
+    void topicWith(String lines) {
+        run("topic create NAME").ok();
+        run("publish NAME", lines).ok();
+    }
+
+    Path file(String path) {
+        return mq.home().resolve(path);
+    }
+
+    static String numbers(int count) {
+        return IntStream.range(0, count).mapToObj(number -> number + "\n").collect(Collectors.joining());
+    }
+
+    static ConditionFactory patiently() {
+        return Awaitility.await().atMost(Duration.ofSeconds(90)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50));
+    }
+}
