@@ -1,21 +1,21 @@
 package io.mq.cli;
-import java.util.Iterator;
 
-import picocli.CommandLine.Model.ArgSpec;
-import java.util.ArrayList;
 import io.mq.cli.command.Call;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import io.mq.cli.node.ContextStore;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
-import java.util.List;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
-import picocli.CommandLine.ScopeType;
+import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 
 /** Answers the completion scripts. The label of an option or argument says what may stand there. */
 final class Completer {
@@ -43,7 +43,9 @@ final class Completer {
     List<String> candidates() {
         try {
             // A shell would put anything else on the command line unquoted.
-            return all().stream().filter(word -> word.equals(FILES) || (word.startsWith(begun) && word.matches("[\\p{L}\\d_.@=-]+"))).toList();
+            return all().stream()
+                    .filter(word -> word.equals(FILES) || (word.startsWith(begun) && word.matches("[\\p{L}\\d_.@=-]+")))
+                    .toList();
         } catch (ExitException | ParameterException e) {
             return List.of();
         }
@@ -80,12 +82,16 @@ final class Completer {
         String[] assignment = begun.split("=", 2);
         OptionSpec option = command.optionsMap().get(assignment[0]);
         if (assignment.length == 2 && option != null) {
-            return values(option, assignment[1]).stream().map(value -> value.equals(FILES) ? value : assignment[0] + "=" + value).toList();
+            return values(option, assignment[1]).stream()
+                    .map(value -> value.equals(FILES) ? value : assignment[0] + "=" + value)
+                    .toList();
         }
         if (begun.startsWith("-")) {
             return Grammar.longOptions(command);
         }
-        return arguments < command.positionalParameters().size() ? values(command.positionalParameters().get(arguments), begun) : Grammar.namesBelow(command);
+        return arguments < command.positionalParameters().size()
+                ? values(command.positionalParameters().get(arguments), begun)
+                : Grammar.namesBelow(command);
     }
 
     private List<String> values(ArgSpec argument, String prefix) {
@@ -94,7 +100,10 @@ final class Completer {
             case "FILE" -> List.of(FILES);
             case "TOPIC" -> node().firstNames("topic", prefix);
             case "GROUP" -> node().firstNames("group", prefix);
-            case "NODE" -> node().get(Route.of("cluster")).objects("nodes").stream().map(node -> node.text("nodeId")).toList();
+            case "NODE" ->
+                node().get(Route.of("cluster")).objects("nodes").stream()
+                        .map(node -> node.text("nodeId"))
+                        .toList();
             case "CONTEXT" -> ContextStore.open(shell).names();
             case "POSITION" -> List.of("earliest", "latest");
             default -> label.contains("|") ? List.of(label.split("\\|")) : List.of();

@@ -1,41 +1,52 @@
 package io.mq.cli;
 
-import java.util.Comparator;
-
 import io.mq.cli.command.AccessCommand;
 import io.mq.cli.command.BackupCommand;
 import io.mq.cli.command.Call;
 import io.mq.cli.command.ClusterCommand;
-import picocli.CommandLine.Command;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import io.mq.cli.command.CompletionCommand;
 import io.mq.cli.command.ConsumeCommand;
 import io.mq.cli.command.ContextCommand;
 import io.mq.cli.command.DeadLettersCommand;
 import io.mq.cli.command.GroupCommand;
-import picocli.CommandLine.IFactory;
-import java.util.List;
-import java.util.Map;
 import io.mq.cli.command.MessageCommand;
-import picocli.CommandLine.Model.OptionSpec;
 import io.mq.cli.command.PublishCommand;
-import picocli.CommandLine.ScopeType;
-import io.mq.cli.shell.Shell;
 import io.mq.cli.command.StatusCommand;
-import java.util.stream.Stream;
 import io.mq.cli.command.TailCommand;
 import io.mq.cli.command.TopicCommand;
 import io.mq.cli.command.UserCommand;
 import io.mq.cli.command.Values;
+import io.mq.cli.shell.Shell;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IFactory;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ScopeType;
 
 /** The tree of all commands. */
 final class Grammar {
 
     /** Help lists them in this order. */
-    private static final List<Class<?>> NOUNS = List.of(StatusCommand.class, PublishCommand.class, ConsumeCommand.class, TailCommand.class,
-            TopicCommand.class, MessageCommand.class, GroupCommand.class, DeadLettersCommand.class, BackupCommand.class,
-            ClusterCommand.class, UserCommand.class, AccessCommand.class, ContextCommand.class, CompletionCommand.class);
+    private static final List<Class<?>> NOUNS = List.of(
+            StatusCommand.class,
+            PublishCommand.class,
+            ConsumeCommand.class,
+            TailCommand.class,
+            TopicCommand.class,
+            MessageCommand.class,
+            GroupCommand.class,
+            DeadLettersCommand.class,
+            BackupCommand.class,
+            ClusterCommand.class,
+            UserCommand.class,
+            AccessCommand.class,
+            ContextCommand.class,
+            CompletionCommand.class);
 
     /** The launcher runs these itself, and names those that it has in {@code mq.launcher}. */
     private static final Map<String, String> LAUNCHED = Map.of(
@@ -49,19 +60,30 @@ final class Grammar {
 
     private static final List<String> FIRST_VERBS = List.of("list", "describe", "create", "add", "save");
 
-private Grammar() {}
+    private Grammar() {}
 
     /** Where the words begin with a noun, the tree has no other: reading their annotations would double the start. */
     static CommandLine of(Call call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
         root.usageMessage().description("Work with a message queue: one node, or a cluster through any of its nodes.");
-        root.addOption(OptionSpec.builder("--help", "-h").usageHelp(true).scopeType(ScopeType.INHERIT).description("Show this and exit.").build());
-        root.addOption(OptionSpec.builder("--version").versionHelp(true).description("Show the version and exit.").build());
+        root.addOption(OptionSpec.builder("--help", "-h")
+                .usageHelp(true)
+                .scopeType(ScopeType.INHERIT)
+                .description("Show this and exit.")
+                .build());
+        root.addOption(OptionSpec.builder("--version")
+                .versionHelp(true)
+                .description("Show the version and exit.")
+                .build());
         CommandLine commands = new CommandLine(root, new Factory(call));
-        List<Class<?>> named = NOUNS.stream().filter(noun -> !words.isEmpty() && isCalled(noun, words.get(0))).toList();
+        List<Class<?>> named = NOUNS.stream()
+                .filter(noun -> !words.isEmpty() && isCalled(noun, words.get(0)))
+                .toList();
         (named.isEmpty() ? NOUNS : named).forEach(commands::addSubcommand);
         if (named.isEmpty()) {
-            Stream.of(System.getProperty("mq.launcher", "").split(",")).filter(LAUNCHED::containsKey).forEach(name -> commands.addSubcommand(name, launched(name)));
+            Stream.of(System.getProperty("mq.launcher", "").split(","))
+                    .filter(LAUNCHED::containsKey)
+                    .forEach(name -> commands.addSubcommand(name, launched(name)));
         }
         Values.register(commands, shell);
         // A payload such as "@alice" or "${HOME}" is meant as it is.
@@ -84,23 +106,34 @@ private Grammar() {}
     }
 
     /** Each once, whatever aliases it has, and the everyday verbs first. */
-static List<CommandSpec> below(CommandSpec command) {
-return command.subcommands().values().stream().distinct().map(CommandLine::getCommandSpec)
-.sorted(Comparator.comparingInt(verb -> FIRST_VERBS.contains(verb.name()) ? FIRST_VERBS.indexOf(verb.name()) : FIRST_VERBS.size())).toList(); }
+    static List<CommandSpec> below(CommandSpec command) {
+        return command.subcommands().values().stream()
+                .distinct()
+                .map(CommandLine::getCommandSpec)
+                .sorted(Comparator.comparingInt(verb ->
+                        FIRST_VERBS.contains(verb.name()) ? FIRST_VERBS.indexOf(verb.name()) : FIRST_VERBS.size()))
+                .toList();
+    }
 
     static List<String> namesBelow(CommandSpec command) {
         return below(command).stream().map(CommandSpec::name).toList();
     }
 
     static List<String> longOptions(CommandSpec command) {
-        return command.options().stream().filter(option -> !option.hidden()).map(option -> option.names()[0]).filter(name -> name.startsWith("--")).toList();
+        return command.options().stream()
+                .filter(option -> !option.hidden())
+                .map(option -> option.names()[0])
+                .filter(name -> name.startsWith("--"))
+                .toList();
     }
 
     private record Factory(Call call) implements IFactory {
 
         @Override
         public <K> K create(Class<K> type) throws Exception {
-            return NOUNS.contains(type) ? type.getConstructor(Call.class).newInstance(call) : CommandLine.defaultFactory().create(type);
+            return NOUNS.contains(type)
+                    ? type.getConstructor(Call.class).newInstance(call)
+                    : CommandLine.defaultFactory().create(type);
         }
     }
 }

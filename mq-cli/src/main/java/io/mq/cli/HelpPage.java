@@ -1,17 +1,17 @@
 package io.mq.cli;
-import java.util.regex.MatchResult;
-import java.util.Iterator;
 
-import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
+import io.mq.cli.shell.Resources;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import picocli.CommandLine.Model.OptionSpec;
-import java.util.regex.Pattern;
-import picocli.CommandLine.Model.PositionalParamSpec;
-import io.mq.cli.shell.Resources;
-import java.util.stream.Stream;
 import java.util.StringJoiner;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** What {@code --help} prints. Its examples come from the reference page, all of whose examples are tests. */
 final class HelpPage {
@@ -33,10 +33,24 @@ final class HelpPage {
         examples(command).forEach(example -> text.append("  ").append(example).append('\n'));
         paragraph("Usage: " + synopsis(command));
         paragraph(command.usageMessage().description());
-        section("Commands", Grammar.below(command).stream().map(verb -> row(List.of(verb.name()), verb.usageMessage().description())));
-        section("Arguments", command.positionalParameters().stream().filter(argument -> argument.description().length > 0).map(argument -> row(List.of(argument.paramLabel()), argument.description())));
-        section("Options", command.options().stream().filter(option -> !option.inherited() && !option.hidden()).map(HelpPage::row));
-        section("Options of all commands", command.options().stream().filter(OptionSpec::inherited).map(HelpPage::row));
+        section(
+                "Commands",
+                Grammar.below(command).stream()
+                        .map(verb ->
+                                row(List.of(verb.name()), verb.usageMessage().description())));
+        section(
+                "Arguments",
+                command.positionalParameters().stream()
+                        .filter(argument -> argument.description().length > 0)
+                        .map(argument -> row(List.of(argument.paramLabel()), argument.description())));
+        section(
+                "Options",
+                command.options().stream()
+                        .filter(option -> !option.inherited() && !option.hidden())
+                        .map(HelpPage::row));
+        section(
+                "Options of all commands",
+                command.options().stream().filter(OptionSpec::inherited).map(HelpPage::row));
         Stream.of(command.usageMessage().footer()).forEach(this::paragraph);
         if (command.aliases().length > 0) {
             paragraph("Other names: " + String.join(", ", command.aliases()) + ".");
@@ -47,7 +61,11 @@ final class HelpPage {
 
     /** A verb that has fewer of its own gets those of its noun. */
     static List<String> examples(CommandSpec command) {
-        List<String> all = Resources.text("cli.md").lines().filter(line -> line.startsWith("$ ")).map(line -> line.substring(2)).toList();
+        List<String> all = Resources.text("cli.md")
+                .lines()
+                .filter(line -> line.startsWith("$ "))
+                .map(line -> line.substring(2))
+                .toList();
         return Stream.iterate(command, Objects::nonNull, CommandSpec::parent)
                 .flatMap(each -> all.stream().filter(example -> (example + " ").contains(shortForm(each) + " ")))
                 .distinct()
@@ -66,20 +84,26 @@ final class HelpPage {
             String label = argument.paramLabel() + (argument.isMultiValue() ? "…" : "");
             words.add(argument.arity().min() == 0 ? "[" + label + "]" : label);
         }
-        command.options().stream().filter(OptionSpec::required).forEach(option -> words.add(option.names()[0]).add(option.paramLabel()));
-        return words.add(command.subcommands().isEmpty() ? "[OPTIONS]" : "COMMAND [OPTIONS]").toString();
+        command.options().stream()
+                .filter(OptionSpec::required)
+                .forEach(option -> words.add(option.names()[0]).add(option.paramLabel()));
+        return words.add(command.subcommands().isEmpty() ? "[OPTIONS]" : "COMMAND [OPTIONS]")
+                .toString();
     }
 
     /** Each long name has a line, with its short forms behind it. */
     private static String row(OptionSpec option) {
         String value = option.arity().min() > 0 ? "=" + option.paramLabel() : "";
-        String names = Stream.of(option.names()).map(name -> name.startsWith("--") ? name + value : name).collect(Collectors.joining(", "));
+        String names = Stream.of(option.names())
+                .map(name -> name.startsWith("--") ? name + value : name)
+                .collect(Collectors.joining(", "));
         return row(List.of(names.split(", (?=--)")), option.description());
     }
 
     private static String row(List<String> terms, String[] description) {
         Iterator<String> term = terms.iterator();
-        Iterator<String> meaning = wrapped(description, PAGE_COLUMNS - TERM_COLUMNS).iterator();
+        Iterator<String> meaning =
+                wrapped(description, PAGE_COLUMNS - TERM_COLUMNS).iterator();
         StringBuilder row = new StringBuilder();
         while (term.hasNext() || meaning.hasNext()) {
             String left = term.hasNext() ? "  " + term.next() : "";
@@ -100,10 +124,16 @@ final class HelpPage {
     }
 
     private void paragraph(String... sentences) {
-        text.append('\n').append(String.join("\n", wrapped(sentences, PAGE_COLUMNS))).append('\n');
+        text.append('\n')
+                .append(String.join("\n", wrapped(sentences, PAGE_COLUMNS)))
+                .append('\n');
     }
 
     private static List<String> wrapped(String[] sentences, int columns) {
-        return Pattern.compile("\\S.{0," + (columns - 1) + "}(?= |$)|\\S+").matcher(String.join(" ", sentences).replace("%%", "%")).results().map(MatchResult::group).toList();
+        return Pattern.compile("\\S.{0," + (columns - 1) + "}(?= |$)|\\S+")
+                .matcher(String.join(" ", sentences).replace("%%", "%"))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 }

@@ -1,21 +1,21 @@
 package io.mq.cli;
 
 import io.mq.cli.command.StatusCommand;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import io.mq.cli.shell.Spelling;
 
 /** Says in one line what is wrong with a call, and what was probably meant. */
 final class Mistakes {
 
-    private static final String QUEUE = "a queue is a topic with a queue group: 'mq topic create jobs', then 'mq consume jobs --queue workers'";
+    private static final String QUEUE =
+            "a queue is a topic with a queue group: 'mq topic create jobs', then 'mq consume jobs --queue workers'";
     private static final String TOPIC_FIRST = "the topic is an argument, as in 'mq consume orders'";
     private static final String SERVER = "--server names a node's HTTP address";
     private static final String PEEK = "'mq message search TOPIC' shows messages without consuming them";
@@ -32,28 +32,32 @@ final class Mistakes {
             Map.entry("--host", SERVER),
             Map.entry("--password", "others could read it there: use MQ_PASSWORD or --password-file"),
             Map.entry("--subjects", "a topic has one name; a group chooses among its messages with --filter"),
-Map.entry("--replicas", "a cluster keeps as many copies of each topic as its replication factor says"),
-Map.entry("--max-bytes", "--retention-bytes bounds each partition"),
-Map.entry("publish --count", "'seq 100 | mq publish TOPIC' publishes many messages"),
-Map.entry("--last", "'mq tail TOPIC -n 1' begins with the last message"),
-Map.entry("--new", "'mq tail TOPIC -n 0' prints only new messages"),
-Map.entry("--raw", "a file or pipe gets bare payloads anyway"),
-Map.entry("--to-earliest", "write --to earliest"),
-Map.entry("--to-latest", "write --to latest"),
-Map.entry("delete -f", "--force does not ask first"),
-Map.entry("queue", QUEUE),
+            Map.entry("--replicas", "a cluster keeps as many copies of each topic as its replication factor says"),
+            Map.entry("--max-bytes", "--retention-bytes bounds each partition"),
+            Map.entry("publish --count", "'seq 100 | mq publish TOPIC' publishes many messages"),
+            Map.entry("--last", "'mq tail TOPIC -n 1' begins with the last message"),
+            Map.entry("--new", "'mq tail TOPIC -n 0' prints only new messages"),
+            Map.entry("--raw", "a file or pipe gets bare payloads anyway"),
+            Map.entry("--to-earliest", "write --to earliest"),
+            Map.entry("--to-latest", "write --to latest"),
+            Map.entry("delete -f", "--force does not ask first"),
+            Map.entry("queue", QUEUE),
             Map.entry("queues", "'mq group list' shows queue groups, and what waits for them"),
-            Map.entry("view", PEEK), Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
+            Map.entry("view", PEEK),
+            Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
             Map.entry("get", PEEK),
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' takes the next message"),
-            Map.entry("purge", "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' drops messages"));
+            Map.entry(
+                    "purge",
+                    "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' drops messages"));
 
     private Mistakes() {}
 
     /** Refuses what picocli has let pass: wrong words beside {@code --help}, and the launcher's commands. */
     static void check(CommandSpec command) {
         if (Grammar.isLaunched(command)) {
-            throw ExitException.wrongCall("'%1$s' has to be the first word, as in 'mq %1$s --help'".formatted(command.name()));
+            throw ExitException.wrongCall(
+                    "'%1$s' has to be the first word, as in 'mq %1$s --help'".formatted(command.name()));
         }
         unmatched(command).ifPresent(text -> {
             throw ExitException.wrongCall(text);
@@ -62,34 +66,54 @@ Map.entry("queue", QUEUE),
 
     static ExitException explain(ParameterException e) {
         CommandSpec command = e.getCommandLine().getCommandSpec();
-        return ExitException.wrongCall(unmatched(command).orElse(e.getMessage() + (e.getValue() == null ? "; " + usage(command) : "")));
+        return ExitException.wrongCall(
+                unmatched(command).orElse(e.getMessage() + (e.getValue() == null ? "; " + usage(command) : "")));
     }
 
     /** Of the first word that nothing has taken, since other mistakes tend to follow from it. */
     private static Optional<String> unmatched(CommandSpec command) {
-        return Optional.ofNullable(command.parent()).flatMap(Mistakes::unmatched)
-                .or(() -> command.commandLine().getUnmatchedArguments().stream().findFirst().map(word -> unknown(command, word)));
+        return Optional.ofNullable(command.parent())
+                .flatMap(Mistakes::unmatched)
+                .or(() -> command.commandLine().getUnmatchedArguments().stream()
+                        .findFirst()
+                        .map(word -> unknown(command, word)));
     }
 
     private static String unknown(CommandSpec command, String word) {
         if (word.startsWith("-")) {
             // Its value may be a secret.
             String option = word.replaceFirst("(?s)=.*", "");
-            String advice = FOREIGN.getOrDefault(option, Spelling.advice(option, Grammar.longOptions(command), help(command)));
-return "'%s' has no option %s; %s".formatted(command.qualifiedName(), option, FOREIGN.getOrDefault(command.name() + " " + option, advice));
+            String advice =
+                    FOREIGN.getOrDefault(option, Spelling.advice(option, Grammar.longOptions(command), help(command)));
+            return "'%s' has no option %s; %s"
+                    .formatted(
+                            command.qualifiedName(),
+                            option,
+                            FOREIGN.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
             return "'%s' is a word too many; %s".formatted(word, usage(command));
         }
-        return "'%s' has no command '%s'; %s".formatted(command.qualifiedName(), word, meant(command, word).orElse(help(command)));
+        return "'%s' has no command '%s'; %s"
+                .formatted(command.qualifiedName(), word, meant(command, word).orElse(help(command)));
     }
 
     private static Optional<String> meant(CommandSpec command, String word) {
         List<String> words = command.root().commandLine().getParseResult().originalArgs();
-        String following = words.stream().dropWhile(other -> !other.equals(word)).skip(1).findFirst().orElse("");
+        String following = words.stream()
+                .dropWhile(other -> !other.equals(word))
+                .skip(1)
+                .findFirst()
+                .orElse("");
         Map<String, CommandLine> known = command.subcommands();
-        Optional<CommandLine> swapped = Optional.ofNullable(known.get(following)).map(noun -> noun.getCommand() instanceof StatusCommand ? noun : noun.getSubcommands().get(word));
-        Optional<CommandLine> withNoun = known.values().stream().map(noun -> noun.getSubcommands().get(word)).filter(Objects::nonNull).findFirst();
+        Optional<CommandLine> swapped = Optional.ofNullable(known.get(following))
+                .map(noun -> noun.getCommand() instanceof StatusCommand
+                        ? noun
+                        : noun.getSubcommands().get(word));
+        Optional<CommandLine> withNoun = known.values().stream()
+                .map(noun -> noun.getSubcommands().get(word))
+                .filter(Objects::nonNull)
+                .findFirst();
         return swapped.map(Mistakes::nearest)
                 .or(() -> Optional.ofNullable(FOREIGN.get(word)))
                 .or(() -> withNoun.map(verb -> FOREIGN.getOrDefault(following, nearest(verb))))

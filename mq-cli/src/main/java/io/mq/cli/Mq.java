@@ -1,20 +1,19 @@
 package io.mq.cli;
 
 import io.mq.cli.command.Call;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
 import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Shell;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import io.mq.cli.shell.Shell;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-
-import picocli.CommandLine.ExecutionException;
 
 /** The command line's entry. */
 public final class Mq {
@@ -100,7 +99,9 @@ public final class Mq {
         List<String> rest = words.stream().skip(1).toList();
         switch (first) {
             case "__complete" -> new Completer(shell, rest).candidates().forEach(shell.out()::text);
-            case "help" -> dispatch(shell, Stream.concat(rest.stream(), Stream.of("--help")).toList());
+            case "help" ->
+                dispatch(
+                        shell, Stream.concat(rest.stream(), Stream.of("--help")).toList());
             case "version" -> dispatch(shell, List.of("--version"));
             default -> dispatch(shell, words);
         }
@@ -109,7 +110,8 @@ public final class Mq {
     private static void dispatch(Shell shell, List<String> words) {
         // Java puts this in the place of bytes that the locale has no character for.
         if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
-            throw ExitException.wrongCall("an argument is not text in this locale; set LC_ALL=C.UTF-8, or give it on standard input");
+            throw ExitException.wrongCall(
+                    "an argument is not text in this locale; set LC_ALL=C.UTF-8, or give it on standard input");
         }
         try {
             ParseResult parsed = Grammar.of(new Call(shell), shell, words).parseArgs(words.toArray(String[]::new));
@@ -117,11 +119,14 @@ public final class Mq {
             CommandSpec command = path.get(path.size() - 1).getCommandSpec();
             Mistakes.check(command);
             if (parsed.isVersionHelpRequested()) {
-                shell.out().text("mq " + Objects.toString(Mq.class.getPackage().getImplementationVersion(), "(unpackaged)"));
+                shell.out()
+                        .text("mq "
+                                + Objects.toString(Mq.class.getPackage().getImplementationVersion(), "(unpackaged)"));
             } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
                 shell.out().text(HelpPage.of(command));
             } else if (!command.subcommands().isEmpty()) {
-                throw ExitException.wrongCall("'%s' needs one of: %s".formatted(command.qualifiedName(), String.join(", ", Grammar.namesBelow(command))));
+                throw ExitException.wrongCall("'%s' needs one of: %s"
+                        .formatted(command.qualifiedName(), String.join(", ", Grammar.namesBelow(command))));
             } else {
                 new CommandLine.RunLast().execute(parsed);
             }

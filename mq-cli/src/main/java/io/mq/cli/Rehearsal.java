@@ -1,29 +1,39 @@
 package io.mq.cli;
-import java.security.GeneralSecurityException;
 
-import java.nio.channels.Channels;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.io.InputStream;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import java.util.Map;
-import io.mq.cli.shell.Output;
-import java.nio.file.Path;
-import javax.net.ssl.SSLContext;
-import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Stop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.HttpServer;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Output;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Stop;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /** Runs everyday commands against stand-ins of its own, so that {@link ClassArchive} learns which classes they load. */
 final class Rehearsal {
 
-    private static final List<String> COMMANDS = List.of("--help", "status", "topic describe t", "topic create t", "group list --json",
-            "cluster describe", "publish t text", "tail t --exit", "publish t", "consume t", "__complete tail t");
+    private static final List<String> COMMANDS = List.of(
+            "--help",
+            "status",
+            "topic describe t",
+            "topic create t",
+            "group list --json",
+            "cluster describe",
+            "publish t text",
+            "tail t --exit",
+            "publish t",
+            "consume t",
+            "__complete tail t");
 
     private Rehearsal() {}
 
@@ -33,7 +43,8 @@ final class Rehearsal {
         Server grpc = NettyServerBuilder.forAddress(anyPort).build().start();
         byte[] answer = Json.of("grpc", "127.0.0.1:" + grpc.getPort())
                 .with("topics", List.of(Json.of("name", "t").with("publishedPerSecond", 0.5)))
-                .toString().getBytes(UTF_8);
+                .toString()
+                .getBytes(UTF_8);
         HttpServer http = HttpServer.create(anyPort, 0);
         http.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 0);
@@ -44,7 +55,14 @@ final class Rehearsal {
         String server = "127.0.0.1:" + http.getAddress().getPort();
         SSLContext.getDefault().createSSLEngine().getSupportedCipherSuites();
         for (String command : COMMANDS) {
-            Shell shell = new Shell(Channels.newChannel(InputStream.nullInputStream()), new Output(Channels.newChannel(System.out)), System.err, Map.of("MQ_SERVER", server), Path.of(""), "1", new Stop());
+            Shell shell = new Shell(
+                    Channels.newChannel(InputStream.nullInputStream()),
+                    new Output(Channels.newChannel(System.out)),
+                    System.err,
+                    Map.of("MQ_SERVER", server),
+                    Path.of(""),
+                    "1",
+                    new Stop());
             Mq.run(shell, List.of(command.split(" ")));
         }
         Mq.main(new String[] {"topic", "list", "--server", server});

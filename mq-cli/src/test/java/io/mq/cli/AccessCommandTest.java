@@ -1,11 +1,12 @@
 package io.mq.cli;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessCommandTest extends WithRecordingNode {
 
@@ -15,22 +16,25 @@ class AccessCommandTest extends WithRecordingNode {
         mq.run("access deny role:intern all group:billing").ok();
         mq.run("access why alice publish orders").ok();
 
-        assertThat(asked).containsExactly(
-                "POST /api/v1/access/rules {\"user\":\"alice\",\"effect\":\"allow\","
-                 + "\"operations\":[\"publish\",\"describe\"],\"resource\":\"topic:orders.*\"}",
-                "POST /api/v1/access/rules {\"role\":\"intern\",\"effect\":\"deny\","
-                 + "\"operations\":[\"all\"],\"resource\":\"group:billing\"}",
-                "GET /api/v1/access/why?user=alice&operation=publish&resource=topic%3Aorders");
+        assertThat(asked)
+                .containsExactly(
+                        "POST /api/v1/access/rules {\"user\":\"alice\",\"effect\":\"allow\","
+                                + "\"operations\":[\"publish\",\"describe\"],\"resource\":\"topic:orders.*\"}",
+                        "POST /api/v1/access/rules {\"role\":\"intern\",\"effect\":\"deny\","
+                                + "\"operations\":[\"all\"],\"resource\":\"group:billing\"}",
+                        "GET /api/v1/access/why?user=alice&operation=publish&resource=topic%3Aorders");
     }
 
     @Test
     void passwordComesFromAFileWithoutItsLineEnd() throws IOException {
         Files.writeString(mq.home().resolve("password"), "pass \"word\" \r\n");
 
-        mq.run("access add-user Zoë --role publisher,viewer --new-password-file password").ok();
+        mq.run("access add-user Zoë --role publisher,viewer --new-password-file password")
+                .ok();
 
-        assertThat(asked).containsExactly("POST /api/v1/access/users {\"name\":\"Zoë\","
-                + "\"roles\":[\"publisher\",\"viewer\"],\"password\":\"pass \\\"word\\\" \"}");
+        assertThat(asked)
+                .containsExactly("POST /api/v1/access/users {\"name\":\"Zoë\","
+                        + "\"roles\":[\"publisher\",\"viewer\"],\"password\":\"pass \\\"word\\\" \"}");
     }
 
     @ParameterizedTest
@@ -45,7 +49,8 @@ class AccessCommandTest extends WithRecordingNode {
     @Test
     void nobodyIsAskedWhereTheCommandIsWrong() {
         assertThat(mq.run("access delete-user ' '").failed(2)).contains("A name is empty");
-        assertThat(mq.run("access set-password alice --new-password-file none").failed(2)).contains("cannot be read");
+        assertThat(mq.run("access set-password alice --new-password-file none").failed(2))
+                .contains("cannot be read");
         assertThat(asked).isEmpty();
     }
 
@@ -53,6 +58,7 @@ class AccessCommandTest extends WithRecordingNode {
     void quotaHasOnlyTheBoundsThatAreGiven() {
         mq.run("access set-quota role:job --publish-messages=50 --topics=0").ok();
 
-        assertThat(asked).containsExactly("PUT /api/v1/access/quotas {\"role\":\"job\",\"publishMessages\":50,\"topics\":0}");
+        assertThat(asked)
+                .containsExactly("PUT /api/v1/access/quotas {\"role\":\"job\",\"publishMessages\":50,\"topics\":0}");
     }
 }

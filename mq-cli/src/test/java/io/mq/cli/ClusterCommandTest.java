@@ -1,25 +1,35 @@
 package io.mq.cli;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterCommandTest extends WithRecordingNode {
 
     @ParameterizedTest
-    @CsvSource({"describe, GET /api/v1/cluster", "drain n1, POST /api/v1/cluster/nodes/n1/drain", "resume n1, POST /api/v1/cluster/nodes/n1/resume",
-        "remove a/b, DELETE /api/v1/cluster/nodes/a%2Fb", "transfer 0 n2, PUT /api/v1/cluster/shards/0/leader {\"nodeId\":\"n2\"}", "upgrade, POST /api/v1/cluster/upgrade"})
+    @CsvSource({
+        "describe, GET /api/v1/cluster",
+        "drain n1, POST /api/v1/cluster/nodes/n1/drain",
+        "resume n1, POST /api/v1/cluster/nodes/n1/resume",
+        "remove a/b, DELETE /api/v1/cluster/nodes/a%2Fb",
+        "transfer 0 n2, PUT /api/v1/cluster/shards/0/leader {\"nodeId\":\"n2\"}",
+        "upgrade, POST /api/v1/cluster/upgrade"
+    })
     void nodeThatIsNamedIsAskedWithoutAQuestion(String verb, String request) {
-        assertThat(mq.onTerminal().run("cluster --url=" + url + "/ " + verb).failed(0)).isEmpty();
+        assertThat(mq.onTerminal().run("cluster --url=" + url + "/ " + verb).failed(0))
+                .isEmpty();
         assertThat(asked).containsExactly(request);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"''", ".."})
     void whatIsNoNameIsRefusedBeforeAnybodyIsAsked(String name) {
-        assertThat(mq.run("cluster remove " + name + " --url " + url).failed(2)).contains("name").hasLineCount(1);
+        assertThat(mq.run("cluster remove " + name + " --url " + url).failed(2))
+                .contains("name")
+                .hasLineCount(1);
         assertThat(asked).isEmpty();
     }
 

@@ -1,9 +1,10 @@
 package io.mq.cli;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CompleterTest extends WithRecordingNode {
 
@@ -21,7 +22,8 @@ class CompleterTest extends WithRecordingNode {
             backup save orders x        | :files
             """)
     void offersWhatMayStandAtTheCursor(String typed, String offered) {
-        answers = request -> "{\"topics\": [{\"name\": \"orders\"}, {\"name\": \"o$(id)\"}], \"groups\": [\"billing\"]}";
+        answers =
+                request -> "{\"topics\": [{\"name\": \"orders\"}, {\"name\": \"o$(id)\"}], \"groups\": [\"billing\"]}";
 
         assertThat(mq.run("__complete " + typed).ok().lines()).containsExactly(offered.split(" "));
     }

@@ -1,14 +1,15 @@
 package io.mq.cli;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ContextCommandTest extends WithRecordingNode {
 
@@ -17,7 +18,8 @@ class ContextCommandTest extends WithRecordingNode {
     @BeforeEach
     void useContext() throws IOException {
         Files.writeString(mq.home().resolve("token"), "mq_secret");
-        mq.run("context add prod --use --token-file token --server " + url + "/prod").ok();
+        mq.run("context add prod --use --token-file token --server " + url + "/prod")
+                .ok();
         mq = mq.with("MQ_SERVER", "");
         file = mq.home().resolve(".config/mq/contexts.json");
     }
@@ -28,15 +30,16 @@ class ContextCommandTest extends WithRecordingNode {
 
         assertThat(signedIn).containsExactly("Bearer mq_secret");
         assertThat(mq.run("context list --json").ok()).contains("prod").doesNotContain("mq_secret");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 
     @Test
     void anotherAddressDoesNotGetTheSecret() {
         mq.run("access me --server " + url).ok();
         mq.with("MQ_SERVER", url).run("access me").ok();
-mq.run("context add prod --server " + url).ok();
-mq.run("access me").ok();
+        mq.run("context add prod --server " + url).ok();
+        mq.run("access me").ok();
 
         assertThat(signedIn).isEmpty();
     }
@@ -52,7 +55,17 @@ mq.run("access me").ok();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cluster drain n1", "cluster remove n1", "topic delete t", "topic shred t", "group delete g", "group seek g --to latest", "user delete al", "dead-letters discard g t --all"})
+    @ValueSource(
+            strings = {
+                "cluster drain n1",
+                "cluster remove n1",
+                "topic delete t",
+                "topic shred t",
+                "group delete g",
+                "group seek g --to latest",
+                "user delete al",
+                "dead-letters discard g t --all"
+            })
     void contextNeverRedirectsSilentlyWhatRemoves(String command) {
         String target = url + "/prod (context prod)";
 

@@ -1,21 +1,22 @@
 package io.mq.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.shell.Output;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Stop;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.channels.Channels;
+import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.mq.cli.shell.Output;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.io.PrintStream;
-import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Stop;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.stream.IntStream;
 
 /** Runs {@code mq} within the test's process, for a user whose home and working directory is {@code home}. */
 public record TestShell(Path home, Map<String, String> environment, String terminals) {
@@ -68,12 +69,26 @@ public record TestShell(Path home, Map<String, String> environment, String termi
     public Result run(String line, byte[] input) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        Shell shell = new Shell(Channels.newChannel(new ByteArrayInputStream(input)), new Output(Channels.newChannel(out)), new PrintStream(errors, true, UTF_8), environment, home, terminals, new Stop());
+        Shell shell = new Shell(
+                Channels.newChannel(new ByteArrayInputStream(input)),
+                new Output(Channels.newChannel(out)),
+                new PrintStream(errors, true, UTF_8),
+                environment,
+                home,
+                terminals,
+                new Stop());
         int status = Mq.run(shell, words(line));
         return new Result(status, out.toByteArray(), errors.toString(UTF_8));
     }
 
     public static List<String> words(String line) {
-        return WORD.matcher(line).results().map(word -> IntStream.of(1, 2, 3).mapToObj(word::group).filter(Objects::nonNull).findFirst().orElseThrow()).toList();
+        return WORD.matcher(line)
+                .results()
+                .map(word -> IntStream.of(1, 2, 3)
+                        .mapToObj(word::group)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.mq.server;
-import com.google.gson.GsonBuilder;
 
+import com.google.gson.GsonBuilder;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,18 +1,18 @@
 package io.mq.server;
 
-import java.io.IOException;
 import io.mq.cli.Mq;
-import io.mq.cli.command.ClusterCommand;
 import io.mq.cli.command.AccessCommand;
+import io.mq.cli.command.ClusterCommand;
 import io.mq.cli.command.TopicCommand;
-import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -34,17 +34,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
                     + " full."
         },
         versionProvider = ServerCommand.Version.class,
-        subcommands = {
-            
-            SecureCommand.class,
-            InspectCommand.class
-        },
+        subcommands = {SecureCommand.class, InspectCommand.class},
         commandListHeading = "%nOther commands:%n",
         sortOptions = false)
 public final class ServerCommand implements Callable<Integer> {
 
-/** A node's jar runs these nouns of the command line, too, so that it is all that an operator has to copy. */
-private static final List<Command> CLIENT_NOUNS = Stream.of(ClusterCommand.class, AccessCommand.class, TopicCommand.class).map(noun -> noun.getAnnotation(Command.class)).toList();
+    /** A node's jar runs these nouns of the command line, too, so that it is all that an operator has to copy. */
+    private static final List<Command> CLIENT_NOUNS = Stream.of(
+                    ClusterCommand.class, AccessCommand.class, TopicCommand.class)
+            .map(noun -> noun.getAnnotation(Command.class))
+            .toList();
 
     @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
     private boolean isHelpWanted;
@@ -53,8 +52,12 @@ private static final List<Command> CLIENT_NOUNS = Stream.of(ClusterCommand.class
     private boolean isVersionWanted;
 
     public static void main(String[] args) throws IOException {
-if (args.length > 0 && CLIENT_NOUNS.stream().anyMatch(noun -> noun.name().equals(args[0]))) { Mq.main(args); return; }
-try {
+        if (args.length > 0
+                && CLIENT_NOUNS.stream().anyMatch(noun -> noun.name().equals(args[0]))) {
+            Mq.main(args);
+            return;
+        }
+        try {
             System.exit(commandLine(SettingOptions.load()).execute(args));
         } catch (StartupFailedException e) {
             System.err.println("mq: " + e.getMessage());
@@ -65,7 +68,7 @@ try {
     static CommandLine commandLine(SettingOptions settings) {
         CommandLine commandLine = new CommandLine(new ServerCommand());
         settings.addTo(commandLine.getCommandSpec());
-CLIENT_NOUNS.forEach(noun -> commandLine.addSubcommand(noun.name(), listed(noun, commandLine)));
+        CLIENT_NOUNS.forEach(noun -> commandLine.addSubcommand(noun.name(), listed(noun, commandLine)));
         return commandLine
                 .setExecutionStrategy(parsed -> {
                     settings.apply(parsed);
@@ -75,15 +78,17 @@ CLIENT_NOUNS.forEach(noun -> commandLine.addSubcommand(noun.name(), listed(noun,
     }
 
     /** Stands for a noun in help and suggestions. */
-private static CommandSpec listed(Command noun, CommandLine commandLine) {
-Runnable misplaced = () -> { throw new ParameterException(commandLine, noun.name() + " has to be the first word"); };
-CommandSpec command = CommandSpec.wrapWithoutInspection(misplaced);
-command.usageMessage().description(noun.description());
-command.parser().unmatchedArgumentsAllowed(true);
-return command;
-}
+    private static CommandSpec listed(Command noun, CommandLine commandLine) {
+        Runnable misplaced = () -> {
+            throw new ParameterException(commandLine, noun.name() + " has to be the first word");
+        };
+        CommandSpec command = CommandSpec.wrapWithoutInspection(misplaced);
+        command.usageMessage().description(noun.description());
+        command.parser().unmatchedArgumentsAllowed(true);
+        return command;
+    }
 
-/** Names the mistake and what is nearest to it, in one line. All options would fill pages. */
+    /** Names the mistake and what is nearest to it, in one line. All options would fill pages. */
     private static int refuse(ParameterException e, String[] args) {
         List<String> near = e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
         e.getCommandLine()

@@ -1,28 +1,28 @@
 package io.mq.cli.backup;
 
-import java.io.BufferedOutputStream;
-import java.nio.channels.Channels;
-import java.time.format.DateTimeParseException;
-import io.mq.cli.shell.ExitException;
-import java.nio.file.Files;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import io.mq.cli.shell.Json;
-import io.mq.cli.shell.Lines;
-import java.util.Optional;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.PrivateFiles;
-import io.mq.cli.message.Received;
-import io.mq.cli.message.Sink;
-import io.mq.cli.shell.Stop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.cli.message.Received;
+import io.mq.cli.message.Sink;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Lines;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.PrivateFiles;
+import io.mq.cli.shell.Stop;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * The file of a backup: lines of JSON in gzip.
@@ -58,7 +58,8 @@ public final class BackupFile {
             Path part = Files.createTempFile(path.toAbsolutePath().getParent(), "mq-backup", ".part");
             try {
                 try (OutputStream file = Files.newOutputStream(part);
-                        OutputStream out = new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES)) {
+                        OutputStream out =
+                                new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES)) {
                     writeLine(out, head.with(MARK, FORMAT));
                     source.accept(message -> writeLine(out, message.toJson()));
                 }
@@ -88,16 +89,20 @@ public final class BackupFile {
     }
 
     Json read(ObjLongConsumer<Received> action) {
-        try (InputStream file = Files.newInputStream(path); InputStream in = new GZIPInputStream(file, BUFFER_BYTES)) {
+        try (InputStream file = Files.newInputStream(path);
+                InputStream in = new GZIPInputStream(file, BUFFER_BYTES)) {
             Lines lines = new Lines(Channels.newChannel(in), "the backup " + path, stop);
-            Json head = json(lines.next()).filter(first -> first.has(MARK))
+            Json head = json(lines.next())
+                    .filter(first -> first.has(MARK))
                     .orElseThrow(() -> ExitException.failed(path + " was not made by 'mq backup save'"));
             if (head.number(MARK) != FORMAT) {
                 throw ExitException.failed(path + " was made by a newer mq; restore it with that");
             }
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                Received message = json(line).flatMap(BackupFile::message)
-                        .orElseThrow(() -> ExitException.failed("the backup %s is damaged in line %s".formatted(path, lines.number())));
+                Received message = json(line)
+                        .flatMap(BackupFile::message)
+                        .orElseThrow(() -> ExitException.failed(
+                                "the backup %s is damaged in line %s".formatted(path, lines.number())));
                 action.accept(message, lines.number());
             }
             return head.with("messages", lines.number() - 1);
@@ -112,7 +117,9 @@ public final class BackupFile {
 
     private static Optional<Received> message(Json line) {
         try {
-            return Optional.of(Received.of(line.text("topic"), line.with("encoding", line.find("encoding").orElse("utf8"))));
+            return Optional.of(Received.of(
+                    line.text("topic"),
+                    line.with("encoding", line.find("encoding").orElse("utf8"))));
         } catch (IllegalArgumentException | DateTimeParseException e) {
             return Optional.empty();
         }

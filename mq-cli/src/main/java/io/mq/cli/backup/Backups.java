@@ -1,22 +1,22 @@
 package io.mq.cli.backup;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.temporal.ChronoUnit;
 import io.mq.cli.message.Draft;
-import io.mq.cli.shell.ExitException;
-import java.time.Instant;
-import io.mq.cli.shell.Json;
-import java.util.List;
 import io.mq.cli.message.LogReader;
-import java.util.Optional;
-import io.mq.cli.shell.Progress;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.message.Reading;
+import io.mq.cli.message.Sink;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.Shell;
-import io.mq.cli.message.Sink;
 import io.mq.cli.shell.Units;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Saves and restores a topic while the node runs, with nothing but its public API. */
 public final class Backups {
@@ -67,17 +67,24 @@ public final class Backups {
     public void restore(BackupFile file, Json head, String name, boolean withGroups) {
         Route topic = Route.of("topics", name);
         shell.stop().watch();
-        if (rest.find(topic).isPresent() || !rest.create(Route.of("topics"), Json.of("name", name).with("partitions", head.number("partitions")))) {
-            throw ExitException.failed("there is a topic '%s' already; name another behind the file, or delete it first".formatted(name));
+        if (rest.find(topic).isPresent()
+                || !rest.create(
+                        Route.of("topics"), Json.of("name", name).with("partitions", head.number("partitions")))) {
+            throw ExitException.failed(
+                    "there is a topic '%s' already; name another behind the file, or delete it first".formatted(name));
         }
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");
         try (Progress progress = new Progress(shell, "restored")) {
-            Publisher.publish(rest, name, shell.stop(), publisher -> file.read((message, line) -> {
-                publisher.send(new Draft(message.content(), Optional.of(message.partition())), line);
-                groups.count(message.place());
-                progress.show(line - 1, line - 1, total);
-            }));
+            Publisher.publish(
+                    rest,
+                    name,
+                    shell.stop(),
+                    publisher -> file.read((message, line) -> {
+                        publisher.send(new Draft(message.content(), Optional.of(message.partition())), line);
+                        groups.count(message.place());
+                        progress.show(line - 1, line - 1, total);
+                    }));
             groups.restore(rest, name);
             // The settings come last, because older messages may be larger than they now allow.
             rest.send("PATCH", topic, Json.of("config", head.object("config")));

@@ -1,13 +1,13 @@
 package io.mq.cli.backup;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import java.util.Map;
 import io.mq.cli.message.Place;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The groups of a saved topic. A restored partition counts from 0 without gaps, so a group's new offset is the number
@@ -33,7 +33,9 @@ final class SavedGroups {
         this.groups = groups;
         for (Json group : groups) {
             for (Json place : group.objects("partitions")) {
-                byPartition.computeIfAbsent((int) place.number("partition"), partition -> new ArrayList<>()).add(new Bookmark(group.text("name"), place.number("offset")));
+                byPartition
+                        .computeIfAbsent((int) place.number("partition"), partition -> new ArrayList<>())
+                        .add(new Bookmark(group.text("name"), place.number("offset")));
             }
         }
     }
@@ -42,14 +44,17 @@ final class SavedGroups {
     static List<Json> read(RestClient rest, String topic) {
         return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
                 .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
-                .map(group -> Json.of("name", group.text("group")).with("settings", group.object("settings")).with("partitions", committed(group, topic)))
+                .map(group -> Json.of("name", group.text("group"))
+                        .with("settings", group.object("settings"))
+                        .with("partitions", committed(group, topic)))
                 .toList();
     }
 
     private static List<Json> committed(Json group, String topic) {
         return group.objects("partitions").stream()
                 .filter(progress -> progress.text("topic").equals(topic) && progress.has("committedOffset"))
-                .map(progress -> Json.of("partition", progress.number("partition")).with("offset", progress.number("committedOffset")))
+                .map(progress -> Json.of("partition", progress.number("partition"))
+                        .with("offset", progress.number("committedOffset")))
                 .toList();
     }
 
@@ -71,7 +76,10 @@ final class SavedGroups {
         }
         byPartition.forEach((partition, bookmarks) -> {
             for (Bookmark bookmark : bookmarks) {
-                rest.send("POST", Route.of("groups", bookmark.group, "seek"), new Place(partition, bookmark.restoredOffset).toJson().with("topic", topic));
+                rest.send(
+                        "POST",
+                        Route.of("groups", bookmark.group, "seek"),
+                        new Place(partition, bookmark.restoredOffset).toJson().with("topic", topic));
             }
         });
     }

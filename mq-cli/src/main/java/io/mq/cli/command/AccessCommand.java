@@ -1,60 +1,58 @@
 package io.mq.cli.command;
 
 import io.mq.cli.node.Route;
-
 import io.mq.cli.shell.Json;
-import io.mq.cli.node.RestClient;
-
-import java.io.Console;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
-@Command(name = "access", description = "Show and change who may do what: rules, tokens, quotas and the audit.",
-footer = "A rule is for alice or role:intern, allows or denies publish, consume, describe, create, alter,"
- + " delete, seek, administer or all, for topic:orders, group:billing or cluster. Names may end with a"
- + " star; %%u in them is the user's own.")
+@Command(
+        name = "access",
+        description = "Show and change who may do what: rules, tokens, quotas and the audit.",
+        footer = "A rule is for alice or role:intern, allows or denies publish, consume, describe, create, alter,"
+                + " delete, seek, administer or all, for topic:orders, group:billing or cluster. Names may end with a"
+                + " star; %%u in them is the user's own.")
 public record AccessCommand(Call call) {
 
     private static final String ROLE = "role:";
     private static final String USER = "user:";
 
-@Command(name = "me", aliases = "whoami", description = "Show who is asking.")
-    void me()  {
+    @Command(name = "me", aliases = "whoami", description = "Show who is asking.")
+    void me() {
         call.relay("GET", Route.of("access", "me"), null);
     }
 
     @Command(name = "users", description = "The same as 'mq user list'.")
-void users() { new UserCommand(call).list(); }
+    void users() {
+        new UserCommand(call).list();
+    }
 
-@Command(name = "add-user", description = "The same as 'mq user add'.")
-void addUser(@Mixin UserCommand.NewUser user) { new UserCommand(call).add(user); }
+    @Command(name = "add-user", description = "The same as 'mq user add'.")
+    void addUser(@Mixin UserCommand.NewUser user) {
+        new UserCommand(call).add(user);
+    }
 
-@Command(name = "set-roles", description = "The same as 'mq user set-roles'.")
-void setRoles(@Parameters(paramLabel = "USER") String name, @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles) { new UserCommand(call).setRoles(name, roles); }
+    @Command(name = "set-roles", description = "The same as 'mq user set-roles'.")
+    void setRoles(
+            @Parameters(paramLabel = "USER") String name,
+            @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles) {
+        new UserCommand(call).setRoles(name, roles);
+    }
 
-@Command(name = "set-password", description = "The same as 'mq user set-password'.")
-void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin UserCommand.NewPassword password) { new UserCommand(call).setPassword(name, password); }
+    @Command(name = "set-password", description = "The same as 'mq user set-password'.")
+    void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin UserCommand.NewPassword password) {
+        new UserCommand(call).setPassword(name, password);
+    }
 
-@Command(name = "delete-user", description = "The same as 'mq user delete'.")
-void deleteUser(@Parameters(paramLabel = "USER") String name) { new UserCommand(call).delete(name); }
+    @Command(name = "delete-user", description = "The same as 'mq user delete'.")
+    void deleteUser(@Parameters(paramLabel = "USER") String name) {
+        new UserCommand(call).delete(name);
+    }
 
-@Command(name = "rules", description = "List the rules that were made; the roles from the start have their own.")
-    void rules()  {
+    @Command(name = "rules", description = "List the rules that were made; the roles from the start have their own.")
+    void rules() {
         call.relay("GET", Route.of("access", "rules"), null);
     }
 
@@ -62,8 +60,7 @@ void deleteUser(@Parameters(paramLabel = "USER") String name) { new UserCommand(
     void allow(
             @Parameters(paramLabel = "WHO") String subject,
             @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "WHAT") String resource)
-             {
+            @Parameters(paramLabel = "WHAT") String resource) {
         addRule("allow", subject, operations, resource);
     }
 
@@ -71,14 +68,16 @@ void deleteUser(@Parameters(paramLabel = "USER") String name) { new UserCommand(
     void deny(
             @Parameters(paramLabel = "WHO") String subject,
             @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "WHAT") String resource)
-             {
+            @Parameters(paramLabel = "WHAT") String resource) {
         addRule("deny", subject, operations, resource);
     }
 
-    private void addRule(String effect, String subject, String operations, String resource)  {
-        Json rule = who(subject).with("effect", effect).with("operations", List.of(operations.split(",", -1))).with("resource", resource(resource));
-call.relay("POST", Route.of("access", "rules"), rule);
+    private void addRule(String effect, String subject, String operations, String resource) {
+        Json rule = who(subject)
+                .with("effect", effect)
+                .with("operations", List.of(operations.split(",", -1)))
+                .with("resource", resource(resource));
+        call.relay("POST", Route.of("access", "rules"), rule);
     }
 
     /** A name alone is a user's. */
@@ -87,7 +86,6 @@ call.relay("POST", Route.of("access", "rules"), rule);
         return Json.of(
                 isRole ? "role" : "user",
                 isRole || subject.startsWith(USER) ? subject.substring(ROLE.length()) : subject);
-        
     }
 
     /** A name alone is a topic's. */
@@ -96,22 +94,27 @@ call.relay("POST", Route.of("access", "rules"), rule);
     }
 
     @Command(name = "delete-rule", description = "Delete a rule.")
-    void deleteRule(@Parameters(paramLabel = "ID") String id)  {
+    void deleteRule(@Parameters(paramLabel = "ID") String id) {
         call.confirmTarget("Delete rule " + id);
-call.relay("DELETE", Route.of("access", "rules", id), null);
+        call.relay("DELETE", Route.of("access", "rules", id), null);
     }
 
     @Command(name = "why", description = "Tell which rule lets somebody do something, or keeps them from it.")
     void explain(
             @Parameters(paramLabel = "USER") String user,
             @Parameters(paramLabel = "OPERATION") String operation,
-            @Parameters(paramLabel = "WHAT") String resource)
-             {
-        call.relay("GET", Route.of("access", "why").with("user", user).with("operation", operation).with("resource", resource(resource)), null);
+            @Parameters(paramLabel = "WHAT") String resource) {
+        call.relay(
+                "GET",
+                Route.of("access", "why")
+                        .with("user", user)
+                        .with("operation", operation)
+                        .with("resource", resource(resource)),
+                null);
     }
 
     @Command(name = "quotas", description = "List how much users and roles may use.")
-    void quotas()  {
+    void quotas() {
         call.relay("GET", Route.of("access", "quotas"), null);
     }
 
@@ -137,22 +140,27 @@ call.relay("DELETE", Route.of("access", "rules", id), null);
             @Option(names = "--connections", paramLabel = "N", description = "Open gRPC connections to a node.")
                     Long connections,
             @Option(names = "--topics", paramLabel = "N", description = "Topics that the user has created.")
-                    Long topics)
-             {
-        Json quota = who(subject).with("publishBytes", publishBytes).with("consumeBytes", consumeBytes).with("publishMessages", publishMessages).with("consumeMessages", consumeMessages).with("connections", connections).with("topics", topics);
+                    Long topics) {
+        Json quota = who(subject)
+                .with("publishBytes", publishBytes)
+                .with("consumeBytes", consumeBytes)
+                .with("publishMessages", publishMessages)
+                .with("consumeMessages", consumeMessages)
+                .with("connections", connections)
+                .with("topics", topics);
         call.relay("PUT", Route.of("access", "quotas"), quota);
     }
 
     @Command(name = "delete-quota", description = "Let somebody send and read as much as they like.")
-    void deleteQuota(@Parameters(paramLabel = "WHO") String subject)  {
+    void deleteQuota(@Parameters(paramLabel = "WHO") String subject) {
         Json who = who(subject);
-String kind = who.has("role") ? "role" : "user";
-call.confirmTarget("Delete the quota of " + subject);
-call.relay("DELETE", Route.of("access", "quotas").with(kind, who.text(kind)), null);
+        String kind = who.has("role") ? "role" : "user";
+        call.confirmTarget("Delete the quota of " + subject);
+        call.relay("DELETE", Route.of("access", "quotas").with(kind, who.text(kind)), null);
     }
 
     @Command(name = "tokens", description = "List tokens: all for an administrator, their own for others.")
-    void tokens()  {
+    void tokens() {
         call.relay("GET", Route.of("access", "tokens"), null);
     }
 
@@ -168,16 +176,18 @@ call.relay("DELETE", Route.of("access", "quotas").with(kind, who.text(kind)), nu
                             paramLabel = "PERMISSION",
                             description = "What it is good for, as 'publish topic:orders'; may be given again. Default:"
                                     + " all that its owner may do.")
-                    List<String> limits)
-             {
-        Json token = Json.of("label", label).with("owner", owner).with("expiresIn", lifetime).with("limits", limits);
-call.relay("POST", Route.of("access", "tokens"), token);
+                    List<String> limits) {
+        Json token = Json.of("label", label)
+                .with("owner", owner)
+                .with("expiresIn", lifetime)
+                .with("limits", limits);
+        call.relay("POST", Route.of("access", "tokens"), token);
     }
 
     @Command(name = "delete-token", description = "Take a token back; open calls with it end.")
-    void deleteToken(@Parameters(paramLabel = "ID") String id)  {
+    void deleteToken(@Parameters(paramLabel = "ID") String id) {
         call.confirmTarget("Delete token " + id);
-call.relay("DELETE", Route.of("access", "tokens", id), null);
+        call.relay("DELETE", Route.of("access", "tokens", id), null);
     }
 
     @Command(name = "audit", description = "List the last changes, refusals and failed sign-ins at this node.")
@@ -187,8 +197,9 @@ call.relay("DELETE", Route.of("access", "tokens", id), null);
                             paramLabel = "N",
                             defaultValue = "0",
                             description = "How many, up to 1000. Default: 100.")
-                    int limit, @Option(names = "--outcome", paramLabel = "done|refused|failed", description = "Only those.") String outcome)
-             {
+                    int limit,
+            @Option(names = "--outcome", paramLabel = "done|refused|failed", description = "Only those.")
+                    String outcome) {
         call.relay("GET", Route.of("access", "audit").with("limit", limit).with("outcome", outcome), null);
     }
 }

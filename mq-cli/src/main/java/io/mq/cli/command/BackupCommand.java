@@ -1,26 +1,32 @@
 package io.mq.cli.command;
-import java.nio.file.LinkOption;
 
 import io.mq.cli.backup.BackupFile;
 import io.mq.cli.backup.Backups;
-import picocli.CommandLine.Command;
 import io.mq.cli.shell.ExitException;
-import java.nio.file.Files;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import io.mq.cli.shell.Units;
 
-@Command(name = "backup", description = "Save a topic to a file while the node runs, and restore it.",
+@Command(
+        name = "backup",
+        description = "Save a topic to a file while the node runs, and restore it.",
         footer = "The file is not encrypted. Restored messages have new offsets and timestamps.")
 public record BackupCommand(Call call) {
 
-    @Command(name = "save", aliases = "create", description = "Save a topic's settings and messages, and how far its groups are.")
+    @Command(
+            name = "save",
+            aliases = "create",
+            description = "Save a topic's settings and messages, and how far its groups are.")
     void save(@Parameters(paramLabel = "TOPIC") String topic, @Parameters(paramLabel = "FILE") Path path) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             // The new file takes the place of whatever has its name, even of a device or a link to one.
-            Values.require(Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a plain file; name one");
+            Values.require(
+                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a plain file; name one");
             if (!call.isSure()) {
                 throw ExitException.failed(path + " is there already; --force replaces it");
             }
@@ -28,16 +34,26 @@ public record BackupCommand(Call call) {
         tell("Saved", topic, backups().save(topic, file(path)));
     }
 
-    @Command(name = "check", aliases = {"verify", "info"}, description = "Read a backup through and say what it holds. Needs no node.")
+    @Command(
+            name = "check",
+            aliases = {"verify", "info"},
+            description = "Read a backup through and say what it holds. Needs no node.")
     void check(@Parameters(paramLabel = "FILE") Path path) {
         Json head = file(path).check();
-        head.with("groups", head.objects("groups").stream().map(group -> group.text("name")).toList());
-        call.show(head, report -> report.fields(head, "topic", "savedAt", "partitions", "messages", "groups").fields(head.object("config")));
+        head.with(
+                "groups",
+                head.objects("groups").stream().map(group -> group.text("name")).toList());
+        call.show(
+                head,
+                report -> report.fields(head, "topic", "savedAt", "partitions", "messages", "groups")
+                        .fields(head.object("config")));
     }
 
     @Command(name = "restore", description = "Make a new topic of a backup.")
-    void restore(@Parameters(paramLabel = "FILE") Path path,
-            @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: the name that it had.") String name,
+    void restore(
+            @Parameters(paramLabel = "FILE") Path path,
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: the name that it had.")
+                    String name,
             @Option(names = "--groups", description = "Have its groups go on where they were.") boolean withGroups) {
         Json head = file(path).check();
         String topic = name == null ? head.text("topic") : name;
@@ -46,7 +62,9 @@ public record BackupCommand(Call call) {
     }
 
     private void tell(String deed, String topic, long messages) {
-        call.done(Json.of("topic", topic).with("messages", messages), "%s topic '%s' with %s.".formatted(deed, topic, Units.count(messages, "message")));
+        call.done(
+                Json.of("topic", topic).with("messages", messages),
+                "%s topic '%s' with %s.".formatted(deed, topic, Units.count(messages, "message")));
     }
 
     private Backups backups() {

@@ -1,19 +1,19 @@
 package io.mq.cli.command;
-import java.util.function.Consumer;
 
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import io.mq.cli.shell.Report;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
-import picocli.CommandLine.ScopeType;
-import io.mq.cli.shell.Shell;
 import io.mq.cli.node.TargetOptions;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Report;
+import io.mq.cli.shell.Shell;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 /** One call of {@code mq}: the options that all commands have, and what they lead to. */
 public final class Call {
@@ -26,10 +26,16 @@ public final class Call {
     @Mixin
     private final TargetOptions target;
 
-    @Option(names = {"--json", "-j", "-J"}, scope = ScopeType.INHERIT, description = "Print JSON instead of a table.")
+    @Option(
+            names = {"--json", "-j", "-J"},
+            scope = ScopeType.INHERIT,
+            description = "Print JSON instead of a table.")
     private boolean isJson;
 
-    @Option(names = {"--yes", "-y", "--force"}, scope = ScopeType.INHERIT, description = "Do not ask first.")
+    @Option(
+            names = {"--yes", "-y", "--force"},
+            scope = ScopeType.INHERIT,
+            description = "Do not ask first.")
     private boolean isSure;
 
     private RestClient rest;
@@ -95,7 +101,8 @@ public final class Call {
     /** Asks before something is lost. Where nobody is asked, it still names a node that the command line does not. */
     void confirm(String deed) {
         Optional<String> redirection = target.redirection();
-        String what = deed + " at " + rest().target().server() + redirection.map(by -> " (" + by + ")").orElse("");
+        String what = deed + " at " + rest().target().server()
+                + redirection.map(by -> " (" + by + ")").orElse("");
         if (shell.isInteractive() && !isSure) {
             if (!shell.agrees(what + "?")) {
                 throw ExitException.failed("nothing was changed");
@@ -117,9 +124,13 @@ public final class Call {
         if (given != null) {
             return given;
         }
-        List<String> topics = rest().get(Route.of("groups", group)).objects("partitions").stream().map(progress -> progress.text("topic")).distinct().toList();
+        List<String> topics = rest().get(Route.of("groups", group)).objects("partitions").stream()
+                .map(progress -> progress.text("topic"))
+                .distinct()
+                .toList();
         if (topics.size() != 1) {
-            throw ExitException.wrongCall("name a topic behind the group: '%s' reads %s".formatted(group, topics.isEmpty() ? "none yet" : String.join(", ", topics)));
+            throw ExitException.wrongCall("name a topic behind the group: '%s' reads %s"
+                    .formatted(group, topics.isEmpty() ? "none yet" : String.join(", ", topics)));
         }
         return topics.get(0);
     }

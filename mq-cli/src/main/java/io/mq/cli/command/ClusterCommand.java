@@ -1,20 +1,27 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
-import io.mq.cli.shell.Json;
-import picocli.CommandLine.Parameters;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "cluster", description = "Look at a running cluster, or change it, through any of its nodes.",
+@Command(
+        name = "cluster",
+        description = "Look at a running cluster, or change it, through any of its nodes.",
         footer = "'mq cluster dev [--secure] [DIR]' starts three nodes on this machine, to try it out.")
 public record ClusterCommand(Call call) {
 
-    @Command(name = "describe", aliases = {"info", "status", "list", "ls"}, description = "Show nodes, their disks and problems, leaders, replicas and their lag.")
+    @Command(
+            name = "describe",
+            aliases = {"info", "status", "list", "ls"},
+            description = "Show nodes, their disks and problems, leaders, replicas and their lag.")
     void describe() {
         call.relay("GET", Route.of("cluster"), null);
     }
 
-    @Command(name = "drain", description = "Have a node lead nothing, so that it can be stopped, until it is resumed or started again.")
+    @Command(
+            name = "drain",
+            description = "Have a node lead nothing, so that it can be stopped, until it is resumed or started again.")
     void drain(@Parameters(paramLabel = "NODE") String node) {
         call.confirmTarget("Drain node '" + node + "'");
         call.relay("POST", Route.of("cluster", "nodes", node, "drain"), null);
@@ -37,7 +44,9 @@ public record ClusterCommand(Call call) {
         call.relay("PUT", Route.of("cluster", "shards", shard, "leader"), Json.of("nodeId", node));
     }
 
-    @Command(name = "upgrade", description = "End the upgrade to a new version: from now on, nodes cannot go back to the one before.")
+    @Command(
+            name = "upgrade",
+            description = "End the upgrade to a new version: from now on, nodes cannot go back to the one before.")
     void upgrade() {
         call.confirmTarget("End the upgrade");
         call.relay("POST", Route.of("cluster", "upgrade"), null);

@@ -1,8 +1,8 @@
 package io.mq.cli.command;
 
+import io.mq.cli.shell.Resources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import io.mq.cli.shell.Resources;
 
 @Command(name = "completion", description = "Print the script with which a shell completes commands and names.")
 public final class CompletionCommand implements Runnable {

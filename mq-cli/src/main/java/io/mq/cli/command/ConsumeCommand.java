@@ -1,28 +1,31 @@
 package io.mq.cli.command;
 
-import java.time.Duration;
-
-import picocli.CommandLine.Command;
-import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Json;
 import io.mq.cli.message.LogReader;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import picocli.CommandLine.Parameters;
 import io.mq.cli.message.Position;
 import io.mq.cli.message.ProgramSink;
 import io.mq.cli.message.QueueReader;
 import io.mq.cli.message.Reading;
-import io.mq.cli.node.Route;
-import io.mq.cli.shell.Shell;
 import io.mq.cli.message.Sink;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Shell;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "consume", aliases = {"sub", "subscribe"}, description = "Print a topic's messages, or run a command for each.",
-        footer = "The command of --exec reads the payload, or with --json the whole message, and has MQ_TOPIC, MQ_PARTITION,"
-                + " MQ_OFFSET, MQ_TIMESTAMP, MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, its exit"
-                + " status 0 acknowledges, 65 makes a dead letter, and others have the message come again."
-                + " Elsewhere, the first failure ends mq.")
+@Command(
+        name = "consume",
+        aliases = {"sub", "subscribe"},
+        description = "Print a topic's messages, or run a command for each.",
+        footer =
+                "The command of --exec reads the payload, or with --json the whole message, and has MQ_TOPIC, MQ_PARTITION,"
+                        + " MQ_OFFSET, MQ_TIMESTAMP, MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, its exit"
+                        + " status 0 acknowledges, 65 makes a dead letter, and others have the message come again."
+                        + " Elsewhere, the first failure ends mq.")
 public final class ConsumeCommand implements Runnable {
 
     /** Each takes a thread and a process. */
@@ -33,34 +36,59 @@ public final class ConsumeCommand implements Runnable {
     @Parameters(paramLabel = "TOPIC")
     private String topic;
 
-    @Option(names = {"--group", "-g", "-G"}, paramLabel = "GROUP", description = "Share the work with its members, and go on where it has left off.")
+    @Option(
+            names = {"--group", "-g", "-G"},
+            paramLabel = "GROUP",
+            description = "Share the work with its members, and go on where it has left off.")
     private String group;
 
-    @Option(names = "--queue", paramLabel = "GROUP", description = "The same, and a new group is a queue group, as it is with --exec.")
+    @Option(
+            names = "--queue",
+            paramLabel = "GROUP",
+            description = "The same, and a new group is a queue group, as it is with --exec.")
     private String queue;
 
-    @Option(names = {"--from", "-o", "--offset", "--since"}, paramLabel = "POSITION", description = Position.FORMS + ". Default: earliest.")
+    @Option(
+            names = {"--from", "-o", "--offset", "--since"},
+            paramLabel = "POSITION",
+            description = Position.FORMS + ". Default: earliest.")
     private Position from;
 
-    @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: all.")
+    @Option(
+            names = {"--partition", "-p"},
+            paramLabel = "N",
+            description = "Default: all.")
     private Integer partition;
 
-    @Option(names = {"--count", "-n", "-c", "--max-messages"}, paramLabel = "N", description = "End after so many.")
+    @Option(
+            names = {"--count", "-n", "-c", "--max-messages"},
+            paramLabel = "N",
+            description = "End after so many.")
     private Long count = Long.MAX_VALUE;
 
-    @Option(names = {"--exit", "-e"}, description = "End with what is there, instead of waiting for more.")
+    @Option(
+            names = {"--exit", "-e"},
+            description = "End with what is there, instead of waiting for more.")
     private boolean exitsAtEnd;
 
-    @Option(names = "--timeout", paramLabel = "SPAN", description = "End when nothing has come for so long, such as 5s.")
-private Duration timeout;
+    @Option(
+            names = "--timeout",
+            paramLabel = "SPAN",
+            description = "End when nothing has come for so long, such as 5s.")
+    private Duration timeout;
 
-@Option(names = "--exec", paramLabel = "COMMAND", description = "Have sh run this for each message.")
+    @Option(names = "--exec", paramLabel = "COMMAND", description = "Have sh run this for each message.")
     private String command;
 
-    @Option(names = "--concurrency", paramLabel = "N", description = "Commands at a time, in a queue group. Default: 1.")
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            description = "Commands at a time, in a queue group. Default: 1.")
     private Integer concurrency = 1;
 
-    @Option(names = {"--quiet", "-q"}, description = "Do not say on a terminal that it waits.")
+    @Option(
+            names = {"--quiet", "-q"},
+            description = "Do not say on a terminal that it waits.")
     private boolean isQuiet;
 
     @Mixin
@@ -78,7 +106,9 @@ private Duration timeout;
         }
     }
 
-    @Option(names = {"--from-beginning", "--all"}, hidden = true)
+    @Option(
+            names = {"--from-beginning", "--all"},
+            hidden = true)
     void setFromBeginning(boolean isGiven) {
         if (isGiven) {
             from = Position.EARLIEST;
@@ -96,8 +126,10 @@ private Duration timeout;
             throw ExitException.failed("topic '%s' has partitions 0 to %s".formatted(topic, partitions - 1));
         }
         Optional<Json> known = reading.group().flatMap(name -> call.rest().find(Route.of("groups", name)));
-        boolean isQueue = queue != null || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
-        Values.require(concurrency == 1 || (isQueue && command != null), "--concurrency is for --exec in a queue group");
+        boolean isQueue = queue != null
+                || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
+        Values.require(
+                concurrency == 1 || (isQueue && command != null), "--concurrency is for --exec in a queue group");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
             shell.note("The group goes on where it has left off, whatever --from says; 'mq group seek' moves it.");
         }
@@ -114,15 +146,25 @@ private Duration timeout;
     private Reading reading() {
         Optional<String> member = Optional.ofNullable(queue == null ? group : queue);
         Values.require(group == null || queue == null, "give --group or --queue, not both");
-        Values.require(member.isEmpty() || partition == null, "a group shares out the partitions itself; leave out --partition");
+        Values.require(
+                member.isEmpty() || partition == null,
+                "a group shares out the partitions itself; leave out --partition");
         Values.require(count > 0, "--count is 1 at least");
         Values.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency is 1 to " + CONCURRENCY_MAX);
         Values.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
         Values.require(command == null || !print.isGiven(), "--format and --key-separator do not go with --exec");
-        return new Reading(topic, member, Optional.ofNullable(partition), from == null ? Position.EARLIEST : from, count, exitsAtEnd, Optional.ofNullable(timeout));
+        return new Reading(
+                topic,
+                member,
+                Optional.ofNullable(partition),
+                from == null ? Position.EARLIEST : from,
+                count,
+                exitsAtEnd,
+                Optional.ofNullable(timeout));
     }
 
     private boolean hasCommitted(Json known) {
-        return known.objects("partitions").stream().anyMatch(progress -> progress.text("topic").equals(topic) && progress.has("committedOffset"));
+        return known.objects("partitions").stream()
+                .anyMatch(progress -> progress.text("topic").equals(topic) && progress.has("committedOffset"));
     }
 }

@@ -1,25 +1,36 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
 import io.mq.cli.node.ContextStore;
 import io.mq.cli.node.Credentials;
-import io.mq.cli.shell.Json;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import picocli.CommandLine.Parameters;
-import java.util.stream.Stream;
 import io.mq.cli.node.Target;
+import io.mq.cli.shell.Json;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "context", aliases = {"ctx", "contexts"}, description = "Keep addresses and sign-ins under names.",
+@Command(
+        name = "context",
+        aliases = {"ctx", "contexts"},
+        description = "Keep addresses and sign-ins under names.",
         footer = "They are in ~/.config/mq/contexts.json, which only you may read.")
 public record ContextCommand(Call call) {
 
-    @Command(name = "add", aliases = {"create", "save"}, description = "Save --server, --ca and the sign-in under a name, or change them.")
-    void add(@Parameters(paramLabel = "NAME") String name,
-            @Option(names = {"--use", "--select"}, description = "Make it the current one.") boolean isToUse) {
+    @Command(
+            name = "add",
+            aliases = {"create", "save"},
+            description = "Save --server, --ca and the sign-in under a name, or change them.")
+    void add(
+            @Parameters(paramLabel = "NAME") String name,
+            @Option(
+                            names = {"--use", "--select"},
+                            description = "Make it the current one.")
+                    boolean isToUse) {
         Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context's name has letters, digits and _ . @ -");
         ContextStore store = store();
-        Target target = call.target().amend(Optional.of(name).filter(store.names()::contains).map(store::get));
+        Target target = call.target()
+                .amend(Optional.of(name).filter(store.names()::contains).map(store::get));
         store.put(name, target);
         if (isToUse) {
             store.use(Optional.of(name));
@@ -27,18 +38,32 @@ public record ContextCommand(Call call) {
         call.done(row(store, name), "Context '%s' is %s.".formatted(name, target.server()));
     }
 
-    @Command(name = "list", aliases = {"ls", "show", "current"}, description = "List contexts, without their secrets.")
+    @Command(
+            name = "list",
+            aliases = {"ls", "show", "current"},
+            description = "List contexts, without their secrets.")
     void list() {
         ContextStore store = store();
-        call.list("contexts", store.names().stream().map(name -> row(store, name)).toList(), "No contexts. 'mq context add NAME --server URL' saves one.", "name", "current", "user", "server");
+        call.list(
+                "contexts",
+                store.names().stream().map(name -> row(store, name)).toList(),
+                "No contexts. 'mq context add NAME --server URL' saves one.",
+                "name",
+                "current",
+                "user",
+                "server");
     }
 
-    @Command(name = "use", aliases = {"select", "switch"}, description = "Have later commands go there.")
+    @Command(
+            name = "use",
+            aliases = {"select", "switch"},
+            description = "Have later commands go there.")
     void use(@Parameters(paramLabel = "CONTEXT") String name) {
         ContextStore store = store();
         store.use(Optional.of(name));
         call.done(row(store, name), "The current context is '" + name + "'.");
-        Stream.of("MQ_SERVER", "MQ_CONTEXT").filter(variable -> call.shell().variable(variable).isPresent())
+        Stream.of("MQ_SERVER", "MQ_CONTEXT")
+                .filter(variable -> call.shell().variable(variable).isPresent())
                 .forEach(variable -> call.shell().note(variable + " is set in this shell, and comes before it."));
     }
 
@@ -48,7 +73,10 @@ public record ContextCommand(Call call) {
         call.done(Json.empty(), "There is no current context.");
     }
 
-    @Command(name = "delete", aliases = {"rm", "del", "remove"}, description = "Forget a context and its secret.")
+    @Command(
+            name = "delete",
+            aliases = {"rm", "del", "remove"},
+            description = "Forget a context and its secret.")
     void delete(@Parameters(paramLabel = "CONTEXT") String name) {
         store().delete(name);
         call.done(Json.of("deleted", name), "Deleted context '" + name + "'.");
@@ -60,7 +88,9 @@ public record ContextCommand(Call call) {
 
     private static Json row(ContextStore store, String name) {
         Target target = store.get(name);
-        return Json.of("name", name).with("current", store.current().equals(Optional.of(name)))
-                .with("user", target.credentials().map(Credentials::toString).orElse(null)).with("server", target.server());
+        return Json.of("name", name)
+                .with("current", store.current().equals(Optional.of(name)))
+                .with("user", target.credentials().map(Credentials::toString).orElse(null))
+                .with("server", target.server());
     }
 }

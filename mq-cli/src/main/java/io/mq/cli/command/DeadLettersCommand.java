@@ -1,27 +1,30 @@
 package io.mq.cli.command;
 
-import java.util.ArrayList;
-import java.util.Base64;
-import picocli.CommandLine.Command;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import io.mq.cli.message.Place;
-import io.mq.cli.shell.Progress;
-import io.mq.cli.message.Received;
-import io.mq.cli.node.Route;
-import io.mq.cli.shell.Stop;
-import java.util.stream.Stream;
-import io.mq.cli.shell.Units;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.cli.command.Values.Header;
+import io.mq.cli.message.Place;
+import io.mq.cli.message.Received;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Progress;
+import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.Units;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "dead-letters", aliases = {"dlq", "dead-letter"}, description = "Look at what queue groups gave up on; mend, redrive or discard it.")
+@Command(
+        name = "dead-letters",
+        aliases = {"dlq", "dead-letter"},
+        description = "Look at what queue groups gave up on; mend, redrive or discard it.")
 public record DeadLettersCommand(Call call) {
 
     private static final Duration REDRIVE_CHECK = Duration.ofMillis(250);
@@ -31,7 +34,11 @@ public record DeadLettersCommand(Call call) {
         @Parameters(index = "0", paramLabel = "GROUP")
         private String group;
 
-        @Parameters(index = "1", paramLabel = "TOPIC", arity = "0..1", description = "Needed where the group reads several.")
+        @Parameters(
+                index = "1",
+                paramLabel = "TOPIC",
+                arity = "0..1",
+                description = "Needed where the group reads several.")
         private String topic;
 
         Route route(Call call) {
@@ -52,13 +59,20 @@ public record DeadLettersCommand(Call call) {
         private String search;
 
         Route messagesOf(Route queue) {
-            return queue.below("messages").with("state", state).with("reason", reason).with("search", search);
+            return queue.below("messages")
+                    .with("state", state)
+                    .with("reason", reason)
+                    .with("search", search);
         }
     }
 
     static final class Choice {
 
-        @Option(names = {"--message", "-m"}, split = ",", paramLabel = "PARTITION:OFFSET", description = "This one; may be given again.")
+        @Option(
+                names = {"--message", "-m"},
+                split = ",",
+                paramLabel = "PARTITION:OFFSET",
+                description = "This one; may be given again.")
         private List<Place> places;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Those with exactly this reason.")
@@ -68,30 +82,62 @@ public record DeadLettersCommand(Call call) {
         private boolean isAll;
 
         long ways() {
-            return Stream.of(places != null, reason != null, isAll).filter(isGiven -> isGiven).count();
+            return Stream.of(places != null, reason != null, isAll)
+                    .filter(isGiven -> isGiven)
+                    .count();
         }
 
         Json toJson() {
             Values.require(ways() <= 1, "give only one of --message, --reason and --all");
-            return Json.of("messages", places == null ? null : places.stream().map(Place::toJson).toList()).with("reason", reason);
+            return Json.of(
+                            "messages",
+                            places == null
+                                    ? null
+                                    : places.stream().map(Place::toJson).toList())
+                    .with("reason", reason);
         }
     }
 
     @Command(name = "list", aliases = "ls", description = "List a group's dead letters, or the groups that have some.")
-    void list(@Parameters(paramLabel = "GROUP", arity = "0..1") String group,
+    void list(
+            @Parameters(paramLabel = "GROUP", arity = "0..1") String group,
             @Parameters(paramLabel = "TOPIC", arity = "0..1") String givenTopic,
             @Mixin Match match,
-            @Option(names = {"--count", "-n"}, paramLabel = "N", defaultValue = "100", description = "At most so many. Default: 100.") Long count) {
+            @Option(
+                            names = {"--count", "-n"},
+                            paramLabel = "N",
+                            defaultValue = "100",
+                            description = "At most so many. Default: 100.")
+                    Long count) {
         if (group == null) {
-            Values.require(match.state == null && match.reason == null && match.search == null, "name the group to look into");
-            call.list("queues", call.rest().list(Route.of("dead-letters"), "queues"), "No dead letters.", "group", "topic", "dead", "parked");
+            Values.require(
+                    match.state == null && match.reason == null && match.search == null, "name the group to look into");
+            call.list(
+                    "queues",
+                    call.rest().list(Route.of("dead-letters"), "queues"),
+                    "No dead letters.",
+                    "group",
+                    "topic",
+                    "dead",
+                    "parked");
             return;
         }
         String topic = call.topicOf(group, givenTopic);
         List<Json> rows = new ArrayList<>();
         Route messages = match.messagesOf(Route.of("topics", topic, "groups", group));
-        boolean hasMore = call.rest().forEach(messages, "messages", count, letter -> rows.add(explained(topic, letter, call.isJson())));
-        call.list("messages", rows, "No such messages.", "partition", "offset", "attempts", "cause", "reason", "key", "payload");
+        boolean hasMore = call.rest()
+                .forEach(messages, "messages", count, letter -> rows.add(explained(topic, letter, call.isJson())));
+        call.list(
+                "messages",
+                rows,
+                "No such messages.",
+                "partition",
+                "offset",
+                "attempts",
+                "cause",
+                "reason",
+                "key",
+                "payload");
         if (hasMore) {
             call.shell().out().flush();
             call.shell().note("There may be more: raise --count, or use 'mq dead-letters export'.");
@@ -110,29 +156,59 @@ public record DeadLettersCommand(Call call) {
     @Command(name = "reasons", description = "Count a group's dead letters by why they died.")
     void reasons(@Mixin Queue queue) {
         Json counted = call.rest().get(queue.route(call).below("reasons"));
-        call.show(counted, report -> report.table(counted.objects("reasons"), "count", "cause", "lastAt", "reason").fields(counted, "total"));
+        call.show(
+                counted,
+                report -> report.table(counted.objects("reasons"), "count", "cause", "lastAt", "reason")
+                        .fields(counted, "total"));
     }
 
     @Command(name = "export", description = "Print them as lines of JSON, which 'mq publish --json' reads.")
     void export(@Mixin Queue queue, @Mixin Match match) {
-        call.rest().forEach(match.messagesOf(queue.route(call)), "messages", Long.MAX_VALUE, letter -> call.shell().out().json(explained(queue.topic, letter, true)));
+        call.rest()
+                .forEach(
+                        match.messagesOf(queue.route(call)),
+                        "messages",
+                        Long.MAX_VALUE,
+                        letter -> call.shell().out().json(explained(queue.topic, letter, true)));
     }
 
     @Command(name = "edit", description = "Give one another payload or headers, for this group.")
-    void edit(@Mixin Queue queue,
-            @Option(names = {"--message", "-m"}, required = true, paramLabel = "PARTITION:OFFSET", description = "Which one.") Place place,
+    void edit(
+            @Mixin Queue queue,
+            @Option(
+                            names = {"--message", "-m"},
+                            required = true,
+                            paramLabel = "PARTITION:OFFSET",
+                            description = "Which one.")
+                    Place place,
             @Option(names = "--payload", paramLabel = "TEXT", description = "The new payload.") String payload,
-            @Option(names = {"--header", "-H"}, paramLabel = "NAME=VALUE", description = "Adds or replaces a header.") List<Header> headers) {
+            @Option(
+                            names = {"--header", "-H"},
+                            paramLabel = "NAME=VALUE",
+                            description = "Adds or replaces a header.")
+                    List<Header> headers) {
         Values.require(payload != null || headers != null, "say what is to change: --payload or --header");
-        Json change = Json.of("headers", Header.byName(headers)).with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
-        Json edited = call.rest().send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
+        Json change = Json.of("headers", Header.byName(headers))
+                .with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
+        Json edited = call.rest()
+                .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
         call.done(explained(queue.topic, edited, true), "Changed message " + place + "; a redrive delivers it.");
     }
 
-    @Command(name = "redrive", aliases = {"retry", "requeue", "replay"}, description = "Hand dead and parked messages to the group again, by default all.")
-    void redrive(@Mixin Queue queue, @Mixin Choice choice,
-            @Option(names = "--per-second", paramLabel = "N", description = "For each partition. Default: 1000.") Integer perSecond,
-            @Option(names = "--action", paramLabel = "show|stop|resume|cancel", description = "Steer a redrive that has begun.") String action,
+    @Command(
+            name = "redrive",
+            aliases = {"retry", "requeue", "replay"},
+            description = "Hand dead and parked messages to the group again, by default all.")
+    void redrive(
+            @Mixin Queue queue,
+            @Mixin Choice choice,
+            @Option(names = "--per-second", paramLabel = "N", description = "For each partition. Default: 1000.")
+                    Integer perSecond,
+            @Option(
+                            names = "--action",
+                            paramLabel = "show|stop|resume|cancel",
+                            description = "Steer a redrive that has begun.")
+                    String action,
             @Option(names = "--no-wait", description = "Return at once; the node does the work.") boolean isDetached) {
         Json order = choice.toJson().with("perSecond", perSecond).with("action", action);
         Route route = queue.route(call).below("redrive");
@@ -148,21 +224,39 @@ public record DeadLettersCommand(Call call) {
         try (Progress progress = new Progress(call.shell(), "redriven")) {
             while (job.text("state").equals("running") && !stop.comesWithin(REDRIVE_CHECK)) {
                 job = call.rest().get(route);
-                progress.show(job.number("redriven"), job.number("redriven"), job.number("redriven") + job.number("remaining"));
+                progress.show(
+                        job.number("redriven"),
+                        job.number("redriven"),
+                        job.number("redriven") + job.number("remaining"));
             }
         }
         return job;
     }
 
-    @Command(name = "discard", aliases = {"purge", "delete", "rm"}, description = "Have the group give them up for good.")
-    void discard(@Mixin Queue queue, @Mixin Choice choice,
-            @Option(names = "--state", paramLabel = "dead|parked", defaultValue = "dead", description = "Default: dead.") String state) {
+    @Command(
+            name = "discard",
+            aliases = {"purge", "delete", "rm"},
+            description = "Have the group give them up for good.")
+    void discard(
+            @Mixin Queue queue,
+            @Mixin Choice choice,
+            @Option(
+                            names = "--state",
+                            paramLabel = "dead|parked",
+                            defaultValue = "dead",
+                            description = "Default: dead.")
+                    String state) {
         Values.require(choice.ways() == 1, "say which: one of --message, --reason and --all");
         Route route = queue.route(call);
         Json order = choice.toJson();
         long count;
         if (choice.places == null) {
-            count = call.rest().send("POST", route.below("discard"), order.with("state", state).with("dryRun", true)).number("changed");
+            count = call.rest()
+                    .send(
+                            "POST",
+                            route.below("discard"),
+                            order.with("state", state).with("dryRun", true))
+                    .number("changed");
             // What dies while the user thinks it over is not discarded unseen.
             order.with("dryRun", null).with("expected", count);
         } else {
@@ -176,9 +270,12 @@ public record DeadLettersCommand(Call call) {
 
     /** The node would skip a healthy message just as well, for a slip in its offset. */
     private void requireGivenUp(Route queue, Place place) {
-        String state = call.rest().get(queue.below("explain").with("partition", place.partition()).with("offset", place.offset())).text("state");
+        String state = call.rest()
+                .get(queue.below("explain").with("partition", place.partition()).with("offset", place.offset()))
+                .text("state");
         if (!state.equals("dead") && !state.equals("parked")) {
-            throw ExitException.failed("message %s is %s, not dead or parked; nothing was discarded".formatted(place, state));
+            throw ExitException.failed(
+                    "message %s is %s, not dead or parked; nothing was discarded".formatted(place, state));
         }
     }
 }

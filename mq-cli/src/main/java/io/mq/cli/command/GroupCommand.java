@@ -1,79 +1,156 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
-import io.mq.cli.shell.Json;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import io.mq.cli.message.Place;
 import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "group", aliases = {"groups", "consumer"}, description = "See how far consumer groups are; set them up, move and delete them.")
+@Command(
+        name = "group",
+        aliases = {"groups", "consumer"},
+        description = "See how far consumer groups are; set them up, move and delete them.")
 public record GroupCommand(Call call) {
 
     static final class Settings {
 
-        @Option(names = "--queue", description = "Lease and settle single messages. There is no way back to a log group.")
+        @Option(
+                names = "--queue",
+                description = "Lease and settle single messages. There is no way back to a log group.")
         private boolean isQueue;
 
-        @Option(names = "--filter", paramLabel = "SELECTOR", description = "Only messages whose headers match; '' for all.")
+        @Option(
+                names = "--filter",
+                paramLabel = "SELECTOR",
+                description = "Only messages whose headers match; '' for all.")
         private String filter;
 
         @Option(names = "--lease", paramLabel = "SPAN", description = "How long a silent worker keeps a message.")
         private String lease;
 
-        @Option(names = {"--max-attempts", "--max-deliver"}, paramLabel = "N", description = "How often a message is tried.")
+        @Option(
+                names = {"--max-attempts", "--max-deliver"},
+                paramLabel = "N",
+                description = "How often a message is tried.")
         private Integer attemptsMax;
 
-        @Option(names = "--backoff", paramLabel = "SPAN", description = "The wait after a first failure, doubled after each.")
+        @Option(
+                names = "--backoff",
+                paramLabel = "SPAN",
+                description = "The wait after a first failure, doubled after each.")
         private String backoff;
 
         @Option(names = "--backoff-max", paramLabel = "SPAN", description = "The longest such wait.")
         private String backoffMax;
 
-        @Option(names = "--after-last-attempt", paramLabel = "dead_letter|park_key", description = "What becomes of a message that has failed for good.")
+        @Option(
+                names = "--after-last-attempt",
+                paramLabel = "dead_letter|park_key",
+                description = "What becomes of a message that has failed for good.")
         private String afterLastAttempt;
 
-        @Option(names = "--brake-percent", paramLabel = "N", description = "Pause where more of the last 100 keys died.")
+        @Option(
+                names = "--brake-percent",
+                paramLabel = "N",
+                description = "Pause where more of the last 100 keys died.")
         private Integer brakePercent;
 
         @Option(names = "--prefetch", paramLabel = "N", description = "Unsettled messages that a Subscribe holds.")
         private Integer prefetch;
 
         Json toJson() {
-            return Json.of("ackMode", isQueue ? "QUEUE" : null).with("filter", filter).with("lease", lease).with("maxAttempts", attemptsMax)
-                    .with("backoff", backoff).with("backoffMax", backoffMax).with("afterLastAttempt", afterLastAttempt)
-                    .with("brakePercent", brakePercent).with("prefetch", prefetch);
+            return Json.of("ackMode", isQueue ? "QUEUE" : null)
+                    .with("filter", filter)
+                    .with("lease", lease)
+                    .with("maxAttempts", attemptsMax)
+                    .with("backoff", backoff)
+                    .with("backoffMax", backoffMax)
+                    .with("afterLastAttempt", afterLastAttempt)
+                    .with("brakePercent", brakePercent)
+                    .with("prefetch", prefetch);
         }
     }
 
-    @Command(name = "list", aliases = {"ls", "report"}, description = "List groups with their lag and its trend.")
-    void list(@Mixin ListOptions options,
+    @Command(
+            name = "list",
+            aliases = {"ls", "report"},
+            description = "List groups with their lag and its trend.")
+    void list(
+            @Mixin ListOptions options,
             @Option(names = "--topic", paramLabel = "TOPIC", description = "Only those that read it.") String topic,
-            @Option(names = "--state", paramLabel = "active|waiting|stuck|idle", description = "Only those in this state.") String state) {
+            @Option(
+                            names = "--state",
+                            paramLabel = "active|waiting|stuck|idle",
+                            description = "Only those in this state.")
+                    String state) {
         Route route = options.route("groups").with("topic", topic).with("state", state);
-        options.show(call, "groups", call.rest().list(route, "summaries"), "'mq consume TOPIC --group NAME' begins a group; --topic lists those that read a topic.",
-                "name", "ackMode", "state", "members", "lag", "lagSeconds", "trend", "delayed", "dead", "topics");
+        options.show(
+                call,
+                "groups",
+                call.rest().list(route, "summaries"),
+                "'mq consume TOPIC --group NAME' begins a group; --topic lists those that read a topic.",
+                "name",
+                "ackMode",
+                "state",
+                "members",
+                "lag",
+                "lagSeconds",
+                "trend",
+                "delayed",
+                "dead",
+                "topics");
     }
 
-    @Command(name = "describe", aliases = {"info", "show", "lag"}, description = "Show a group's settings, members and progress.")
+    @Command(
+            name = "describe",
+            aliases = {"info", "show", "lag"},
+            description = "Show a group's settings, members and progress.")
     void describe(@Parameters(paramLabel = "GROUP") String name) {
         Json group = call.rest().get(Route.of("groups", name));
-        call.show(group, report -> report.fields(group, "group", "state", "lag", "lagSeconds", "trend")
-                .lines(group.texts("problems"))
-                .fields(group.object("settings"))
-                .table(group.objects("topics"), "topic", "ready", "leased", "delayed", "blocked", "parked", "dead", "oldestAge")
-                .table(group.objects("partitions"), "topic", "partition", "committedOffset", "endOffset", "lag", "lagSeconds", "consumerId")
-                .table(group.objects("members"), "consumerId", "topic", "partitions", "joinedAt", "client"));
+        call.show(
+                group,
+                report -> report.fields(group, "group", "state", "lag", "lagSeconds", "trend")
+                        .lines(group.texts("problems"))
+                        .fields(group.object("settings"))
+                        .table(
+                                group.objects("topics"),
+                                "topic",
+                                "ready",
+                                "leased",
+                                "delayed",
+                                "blocked",
+                                "parked",
+                                "dead",
+                                "oldestAge")
+                        .table(
+                                group.objects("partitions"),
+                                "topic",
+                                "partition",
+                                "committedOffset",
+                                "endOffset",
+                                "lag",
+                                "lagSeconds",
+                                "consumerId")
+                        .table(group.objects("members"), "consumerId", "topic", "partitions", "joinedAt", "client"));
     }
 
-    @Command(name = "create", aliases = {"add", "declare"}, description = "Set a group up before its first member comes.")
+    @Command(
+            name = "create",
+            aliases = {"add", "declare"},
+            description = "Set a group up before its first member comes.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
-        call.done(call.rest().send("PUT", Route.of("groups", name), settings.toJson()), "Group '" + name + "' is set up.");
+        call.done(
+                call.rest().send("PUT", Route.of("groups", name), settings.toJson()),
+                "Group '" + name + "' is set up.");
     }
 
-    @Command(name = "alter", aliases = {"edit", "update"}, description = "Change settings; what is left out stays.")
+    @Command(
+            name = "alter",
+            aliases = {"edit", "update"},
+            description = "Change settings; what is left out stays.")
     void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
         Values.require(!settings.toJson().names().isEmpty(), "say what is to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
@@ -82,22 +159,34 @@ public record GroupCommand(Call call) {
         call.done(call.rest().send("PATCH", group, settings.toJson()), "Changed group '" + name + "'.");
     }
 
-    @Command(name = "delete", aliases = {"rm", "del", "remove"}, description = "Forget a group and how far it has come.")
+    @Command(
+            name = "delete",
+            aliases = {"rm", "del", "remove"},
+            description = "Forget a group and how far it has come.")
     void delete(@Parameters(paramLabel = "GROUP") String name) {
         call.confirm("Delete group '" + name + "'");
         call.rest().send("DELETE", Route.of("groups", name), null);
         call.done(Json.of("deleted", name), "Deleted group '" + name + "'.");
     }
 
-    @Command(name = "seek", aliases = {"reset", "reset-offsets"}, description = "Move a group, to read messages again or to pass over them.")
-    void seek(@Parameters(paramLabel = "GROUP") String name,
+    @Command(
+            name = "seek",
+            aliases = {"reset", "reset-offsets"},
+            description = "Move a group, to read messages again or to pass over them.")
+    void seek(
+            @Parameters(paramLabel = "GROUP") String name,
             @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Default: all that it reads.") String topic,
-            @Option(names = "--to", required = true, paramLabel = "POSITION", description = Position.FORMS + ".") Position to,
-            @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: all.") Integer partition,
+            @Option(names = "--to", required = true, paramLabel = "POSITION", description = Position.FORMS + ".")
+                    Position to,
+            @Option(
+                            names = {"--partition", "-p"},
+                            paramLabel = "N",
+                            description = "Default: all.")
+                    Integer partition,
             @Option(names = "--dry-run", description = "Only show what would be done.") boolean isDryRun) {
         // The seek alone would make a new group of a mistyped name.
-call.rest().get(Route.of("groups", name));
-Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
+        call.rest().get(Route.of("groups", name));
+        Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
         if (topic == null && partition == null && to.offset().isEmpty()) {
             seek.with("allTopics", true);
         } else {
@@ -107,12 +196,26 @@ Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
             call.confirmTarget("Move group '" + name + "'");
         }
         Json moved = call.rest().send("POST", Route.of("groups", name, "seek"), seek);
-        call.list("partitions", moved.objects("partitions"), "The group reads no topic yet; name one behind it.", "topic", "partition", "offsetBefore", "offset", "endOffset");
+        call.list(
+                "partitions",
+                moved.objects("partitions"),
+                "The group reads no topic yet; name one behind it.",
+                "topic",
+                "partition",
+                "offsetBefore",
+                "offset",
+                "endOffset");
     }
 
     @Command(name = "why", aliases = "explain", description = "Tell why a message is or is not delivered to a group.")
-    void why(@Parameters(paramLabel = "GROUP") String name, @Parameters(paramLabel = "TOPIC") String topic, @Parameters(paramLabel = "PARTITION:OFFSET") Place place) {
-        Json explained = call.rest().get(Route.of("topics", topic, "groups", name, "explain").with("partition", place.partition()).with("offset", place.offset()));
+    void why(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Parameters(paramLabel = "TOPIC") String topic,
+            @Parameters(paramLabel = "PARTITION:OFFSET") Place place) {
+        Json explained = call.rest()
+                .get(Route.of("topics", topic, "groups", name, "explain")
+                        .with("partition", place.partition())
+                        .with("offset", place.offset()));
         call.show(explained, report -> report.fields(explained, "state", "text"));
     }
 }

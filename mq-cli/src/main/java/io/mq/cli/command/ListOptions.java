@@ -1,12 +1,12 @@
 package io.mq.cli.command;
 
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.util.regex.Pattern;
-import io.mq.cli.node.Route;
 
 /** Which topics or groups are listed, and in which order. */
 final class ListOptions {
@@ -17,7 +17,9 @@ final class ListOptions {
     @Option(names = "--sort", paramLabel = "COLUMN", description = "By a number, such as lag, largest first.")
     private String sort;
 
-    @Option(names = {"--names", "-q"}, description = "Only the names, one to a line.")
+    @Option(
+            names = {"--names", "-q"},
+            description = "Only the names, one to a line.")
     private boolean isNamesOnly;
 
     Route route(String collection) {
@@ -26,8 +28,11 @@ final class ListOptions {
 
     /** LAG_SECONDS of the table is lagSeconds. */
     private static String member(String column) {
-        return column.matches("[a-z][a-zA-Z]*") ? column
-                : Pattern.compile("[-_]([a-z])").matcher(column.toLowerCase(Locale.ROOT)).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
+        return column.matches("[a-z][a-zA-Z]*")
+                ? column
+                : Pattern.compile("[-_]([a-z])")
+                        .matcher(column.toLowerCase(Locale.ROOT))
+                        .replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
     }
 
     void show(Call call, String name, List<Json> rows, String whereEmpty, String... columns) {
@@ -35,7 +40,11 @@ final class ListOptions {
             List<String> names = rows.stream().map(row -> row.text("name")).toList();
             call.show(Json.of(name, names), report -> report.lines(names));
         } else {
-            call.list(name, rows, (prefix == null ? "No " + name : "No name begins with '" + prefix + "'") + ". " + whereEmpty, columns);
+            call.list(
+                    name,
+                    rows,
+                    (prefix == null ? "No " + name : "No name begins with '" + prefix + "'") + ". " + whereEmpty,
+                    columns);
         }
     }
 }

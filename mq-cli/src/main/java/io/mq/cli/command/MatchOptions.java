@@ -1,14 +1,13 @@
 package io.mq.cli.command;
 
+import io.mq.cli.command.Values.Header;
+import io.mq.cli.message.Received;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.mq.cli.message.Received;
-import io.mq.cli.node.Route;
-
-import io.mq.cli.command.Values.Header;
 
 /** Which messages a search or a tail is about. */
 final class MatchOptions {
@@ -16,24 +15,44 @@ final class MatchOptions {
     @Parameters(index = "0", paramLabel = "TOPIC")
     private String topic;
 
-    @Parameters(index = "1", paramLabel = "TEXT", arity = "0..1", description = "Only those with this in payload, key or headers, in any case.")
+    @Parameters(
+            index = "1",
+            paramLabel = "TEXT",
+            arity = "0..1",
+            description = "Only those with this in payload, key or headers, in any case.")
     private String text;
 
-    @Option(names = {"--key", "-k"}, paramLabel = "KEY", description = "Only those with this key.")
+    @Option(
+            names = {"--key", "-k"},
+            paramLabel = "KEY",
+            description = "Only those with this key.")
     private String key;
 
-    @Option(names = {"--header", "-H"}, paramLabel = "NAME=VALUE", description = "Only those with this header; NAME= for any value.")
+    @Option(
+            names = {"--header", "-H"},
+            paramLabel = "NAME=VALUE",
+            description = "Only those with this header; NAME= for any value.")
     private List<Header> headers;
 
-    @Option(names = "--filter", paramLabel = "SELECTOR", description = "Only those whose headers match: \"total > 100\".")
+    @Option(
+            names = "--filter",
+            paramLabel = "SELECTOR",
+            description = "Only those whose headers match: \"total > 100\".")
     private String filter;
 
-    @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: all.")
+    @Option(
+            names = {"--partition", "-p"},
+            paramLabel = "N",
+            description = "Default: all.")
     private Integer partition;
 
     Route route(String resource) {
         Values.require(text == null || !topic.matches("-\\d+"), "write -n " + topic.replace("-", "") + " for so many");
-Route route = Route.of("topics", topic, resource).with("text", text).with("key", key).with("filter", filter).with("partition", partition);
+        Route route = Route.of("topics", topic, resource)
+                .with("text", text)
+                .with("key", key)
+                .with("filter", filter)
+                .with("partition", partition);
         for (Map.Entry<String, String> header : Header.byName(headers).entrySet()) {
             route = route.with("header." + header.getKey(), header.getValue());
         }
@@ -41,6 +60,8 @@ Route route = Route.of("topics", topic, resource).with("text", text).with("key",
     }
 
     List<Received> messagesOf(Json page) {
-        return page.objects("messages").stream().map(message -> Received.of(topic, message)).toList();
+        return page.objects("messages").stream()
+                .map(message -> Received.of(topic, message))
+                .toList();
     }
 }

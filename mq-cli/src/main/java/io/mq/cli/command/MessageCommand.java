@@ -1,47 +1,67 @@
 package io.mq.cli.command;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import picocli.CommandLine.Command;
-import io.mq.cli.shell.ExitException;
-import java.time.Instant;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import io.mq.cli.shell.Output;
-import picocli.CommandLine.Parameters;
 import io.mq.cli.message.Place;
+import io.mq.cli.message.Received;
+import io.mq.cli.message.Search;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Output;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Progress;
-import io.mq.cli.message.Received;
 import io.mq.cli.shell.Report;
-import io.mq.cli.node.Route;
-import io.mq.cli.message.Search;
 import io.mq.cli.shell.Shell;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "message", aliases = {"messages", "msg"}, description = "Search for messages and look at them, without consuming.",
+@Command(
+        name = "message",
+        aliases = {"messages", "msg"},
+        description = "Search for messages and look at them, without consuming.",
         subcommands = {PublishCommand.class, ConsumeCommand.class, TailCommand.class})
 public record MessageCommand(Call call) {
 
     /** Somebody who asks for one message gets more of it than a stream shows. */
     private static final int SHOWN_BYTES_MAX = 64 << 10;
 
-    @Command(name = "search", aliases = {"list", "ls", "find", "peek"}, description = "Find messages in all partitions, newest first.")
-    void search(@Mixin MatchOptions match,
-            @Option(names = "--since", paramLabel = "TIME", description = "A time with its zone, or an age such as 90m.") Instant since,
+    @Command(
+            name = "search",
+            aliases = {"list", "ls", "find", "peek"},
+            description = "Find messages in all partitions, newest first.")
+    void search(
+            @Mixin MatchOptions match,
+            @Option(
+                            names = "--since",
+                            paramLabel = "TIME",
+                            description = "A time with its zone, or an age such as 90m.")
+                    Instant since,
             @Option(names = "--until", paramLabel = "TIME", description = "Likewise.") Instant until,
             @Option(names = "--oldest", description = "Oldest first.") boolean isOldestFirst,
-            @Option(names = {"--count", "-n"}, paramLabel = "N", defaultValue = "20", description = "At most so many. Default: 20.") Long count) {
+            @Option(
+                            names = {"--count", "-n"},
+                            paramLabel = "N",
+                            defaultValue = "20",
+                            description = "At most so many. Default: 20.")
+                    Long count) {
         Values.require(count > 0, "--count is 1 at least");
         Shell shell = call.shell();
-        Route query = match.route("messages").with("since", since).with("until", until).with("order", isOldestFirst ? "oldest" : null);
+        Route query = match.route("messages")
+                .with("since", since)
+                .with("until", until)
+                .with("order", isOldestFirst ? "oldest" : null);
         List<Json> found = new ArrayList<>();
         AtomicLong scanned = new AtomicLong();
         boolean hasMore;
         try (Progress progress = new Progress(shell, "searched")) {
             hasMore = Search.run(call.rest(), query, count, page -> {
-                match.messagesOf(page).forEach(message -> found.add(call.isJson() ? message.toJson() : message.toRow()));
+                match.messagesOf(page)
+                        .forEach(message -> found.add(call.isJson() ? message.toJson() : message.toRow()));
                 long done = scanned.addAndGet(page.number("scanned"));
                 progress.show(done, done, done + page.number("remaining"));
             });
@@ -57,17 +77,28 @@ public record MessageCommand(Call call) {
         }
     }
 
-    @Command(name = "get", aliases = "show", description = "Print one message: all of it on a terminal, its bare payload elsewhere.")
-    void get(@Parameters(paramLabel = "TOPIC") String topic,
+    @Command(
+            name = "get",
+            aliases = "show",
+            description = "Print one message: all of it on a terminal, its bare payload elsewhere.")
+    void get(
+            @Parameters(paramLabel = "TOPIC") String topic,
             @Parameters(paramLabel = "[PARTITION:]OFFSET") Place given,
-            @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: 0.") Integer partition) {
+            @Option(
+                            names = {"--partition", "-p"},
+                            paramLabel = "N",
+                            description = "Default: 0.")
+                    Integer partition) {
         Values.require(partition == null || given.partition() == 0, "name the partition once");
         Received message = fetch(topic, partition == null ? given : new Place(partition, given.offset()));
         Output out = call.shell().out();
         if (call.isJson()) {
             out.json(message.toJson());
         } else if (call.shell().isOutputTerminal()) {
-            new Report(call.shell()).fields(message.toRow().with("payload", null).with("headers", message.content().headers()));
+            new Report(call.shell())
+                    .fields(message.toRow()
+                            .with("payload", null)
+                            .with("headers", message.content().headers()));
             out.text("\n" + PlainText.preview(message.content().payload(), SHOWN_BYTES_MAX));
         } else {
             out.raw(message.content().payload());
@@ -75,12 +106,20 @@ public record MessageCommand(Call call) {
     }
 
     private Received fetch(String topic, Place place) {
-        Json page = call.rest().get(Route.of("topics", topic, "partitions", place.partition(), "messages").with("offset", place.offset()).with("max", 1));
+        Json page = call.rest()
+                .get(Route.of("topics", topic, "partitions", place.partition(), "messages")
+                        .with("offset", place.offset())
+                        .with("max", 1));
         return page.objects("messages").stream()
                 .filter(message -> message.number("offset") == place.offset())
                 .map(message -> Received.of(topic, message.with("partition", place.partition())))
                 .findFirst()
-                .orElseThrow(() -> ExitException.failed("message %s %s".formatted(place, place.offset() < page.number("endOffset") ? "has expired" : "is the next one to be published")));
+                .orElseThrow(() -> ExitException.failed("message %s %s"
+                        .formatted(
+                                place,
+                                place.offset() < page.number("endOffset")
+                                        ? "has expired"
+                                        : "is the next one to be published")));
     }
 
     @Command(name = "cancel", description = "Take back a message that is not due yet.")

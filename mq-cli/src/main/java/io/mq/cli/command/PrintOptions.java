@@ -1,18 +1,24 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Option;
 import io.mq.cli.message.PrintSink;
 import io.mq.cli.message.Sink;
+import picocli.CommandLine.Option;
 
 /** How messages are printed one after the other. */
 final class PrintOptions {
 
-    @Option(names = "--format", paramLabel = "TEXT",
-            description = "Text with %%s (payload), %%S (its size), %%k (key), %%h (headers), %%t (topic), %%p (partition),"
-                    + " %%o (offset), %%T (time in ms), \\n, \\t and \\0. Default: %%s\\n.")
+    @Option(
+            names = "--format",
+            paramLabel = "TEXT",
+            description =
+                    "Text with %%s (payload), %%S (its size), %%k (key), %%h (headers), %%t (topic), %%p (partition),"
+                            + " %%o (offset), %%T (time in ms), \\n, \\t and \\0. Default: %%s\\n.")
     private String format;
 
-    @Option(names = {"--key-separator", "-K"}, paramLabel = "TEXT", description = "Print the key and this before each payload.")
+    @Option(
+            names = {"--key-separator", "-K"},
+            paramLabel = "TEXT",
+            description = "Print the key and this before each payload.")
     private String keySeparator;
 
     void setFormat(String text) {
@@ -24,7 +30,9 @@ final class PrintOptions {
     }
 
     Sink sink(Call call) {
-        Values.require(call.isJson() ? !isGiven() : format == null || keySeparator == null, "give only one of --json, --format and --key-separator");
+        Values.require(
+                call.isJson() ? !isGiven() : format == null || keySeparator == null,
+                "give only one of --json, --format and --key-separator");
         if (call.isJson()) {
             return PrintSink.json(call.shell());
         }

@@ -1,37 +1,39 @@
 package io.mq.cli.command;
 
-import java.io.File;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import picocli.CommandLine.Command;
+import io.mq.cli.command.Values.Header;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Draft;
 import io.mq.cli.message.DraftFormat;
 import io.mq.cli.message.Drafts;
-import java.time.Duration;
 import io.mq.cli.message.Encoding;
+import io.mq.cli.message.Publisher;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
-import java.nio.channels.FileChannel;
-import java.io.IOException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Lines;
+import io.mq.cli.shell.Progress;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import picocli.CommandLine.Option;
 import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import io.mq.cli.shell.Progress;
-import io.mq.cli.message.Publisher;
-import java.nio.channels.ReadableByteChannel;
-import io.mq.cli.node.Route;
-import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Units;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.cli.command.Values.Header;
-
-@Command(name = "publish", aliases = {"pub", "produce", "send"}, description = "Publish a text, a file, or each line of the input.",
+@Command(
+        name = "publish",
+        aliases = {"pub", "produce", "send"},
+        description = "Publish a text, a file, or each line of the input.",
         footer = "With --json, each line is an object with payload, key and headers, as 'mq consume --json' prints it.")
 public final class PublishCommand implements Runnable {
 
@@ -40,25 +42,44 @@ public final class PublishCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "TOPIC")
     private String topic;
 
-    @Parameters(index = "1", paramLabel = "TEXT", arity = "0..1", description = "The payload. Default: lines of the input.")
+    @Parameters(
+            index = "1",
+            paramLabel = "TEXT",
+            arity = "0..1",
+            description = "The payload. Default: lines of the input.")
     private String text;
 
-    @Option(names = {"--file", "-f", "-l"}, paramLabel = "FILE", description = "Read this instead of the input.")
+    @Option(
+            names = {"--file", "-f", "-l"},
+            paramLabel = "FILE",
+            description = "Read this instead of the input.")
     private Path file;
 
     @Option(names = "--whole", description = "All of the input is one message, byte for byte.")
     private boolean isWhole;
 
-    @Option(names = {"--key", "-k"}, paramLabel = "KEY", description = "Messages with equal keys stay in order.")
+    @Option(
+            names = {"--key", "-k"},
+            paramLabel = "KEY",
+            description = "Messages with equal keys stay in order.")
     private String key;
 
-    @Option(names = {"--key-separator", "-K"}, paramLabel = "TEXT", description = "Each line has its key before this.")
+    @Option(
+            names = {"--key-separator", "-K"},
+            paramLabel = "TEXT",
+            description = "Each line has its key before this.")
     private String keySeparator;
 
-    @Option(names = {"--header", "-H"}, paramLabel = "NAME=VALUE", description = "May be given again.")
+    @Option(
+            names = {"--header", "-H"},
+            paramLabel = "NAME=VALUE",
+            description = "May be given again.")
     private List<Header> headers;
 
-    @Option(names = {"--partition", "-p"}, paramLabel = "N", description = "Default: by key, or each in turn.")
+    @Option(
+            names = {"--partition", "-p"},
+            paramLabel = "N",
+            description = "Default: by key, or each in turn.")
     private Integer partition;
 
     @Option(names = "--encoding", paramLabel = "utf8|base64", description = "How key and payload are written.")
@@ -80,14 +101,17 @@ public final class PublishCommand implements Runnable {
     @Override
     public void run() {
         Values.require(text == null || file == null, "give a TEXT or --file, not both");
-        Values.require(keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
+        Values.require(
+                keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
                 "--key-separator takes a text, and goes neither with --key nor with lines of --json");
         try {
             if (text == null) {
                 publishInput(format());
             } else {
                 publishOne(format().parse(text.getBytes(UTF_8)));
-if (new File(text).isFile()) { call.shell().hint("That was the file's name; --file publishes what is in it."); }
+                if (new File(text).isFile()) {
+                    call.shell().hint("That was the file's name; --file publishes what is in it.");
+                }
             }
         } catch (IllegalArgumentException e) {
             throw ExitException.wrongCall(e.getMessage());
@@ -107,7 +131,11 @@ if (new File(text).isFile()) { call.shell().hint("That was the file's name; --fi
             named.put("mq.ttl", Long.toString(ttl.toMillis()));
         }
         Content given = new Content(Optional.ofNullable(key).map(encoding::decode), new byte[0], named);
-        return new DraftFormat(new Draft(given, Optional.ofNullable(partition)), encoding, Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")), isJsonLines());
+        return new DraftFormat(
+                new Draft(given, Optional.ofNullable(partition)),
+                encoding,
+                Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")),
+                isJsonLines());
     }
 
     private void publishInput(DraftFormat format) throws IOException {
@@ -134,22 +162,36 @@ if (new File(text).isFile()) { call.shell().hint("That was the file's name; --fi
 
     /** One request is through before a stream would be open. */
     private void publishOne(Draft draft) {
-        Json stored = call.rest().send("POST", Route.of("topics", topic, "messages"), draft.toRequest().with("delay", delay).with("deliverAt", deliverAt));
-        call.done(stored, stored.find("scheduleId").map(id -> "Scheduled as " + id + ".")
-                .orElse("Published to '%s' at %s:%s.".formatted(topic, stored.text("partition"), stored.text("offset"))));
+        Json stored = call.rest()
+                .send(
+                        "POST",
+                        Route.of("topics", topic, "messages"),
+                        draft.toRequest().with("delay", delay).with("deliverAt", deliverAt));
+        call.done(
+                stored,
+                stored.find("scheduleId")
+                        .map(id -> "Scheduled as " + id + ".")
+                        .orElse("Published to '%s' at %s:%s."
+                                .formatted(topic, stored.text("partition"), stored.text("offset"))));
         call.shell().out().flush();
     }
 
     private void stream(Drafts drafts, boolean isTyped) {
         long count;
         try (Progress progress = new Progress(call.shell(), "sent")) {
-            count = Publisher.publish(call.rest(), topic, call.shell().stop(), publisher -> drafts.forEach((draft, line) -> {
-                publisher.send(draft, line);
-                if (!isTyped) {
-                    drafts.showOn(progress);
-                }
-            }));
+            count = Publisher.publish(
+                    call.rest(),
+                    topic,
+                    call.shell().stop(),
+                    publisher -> drafts.forEach((draft, line) -> {
+                        publisher.send(draft, line);
+                        if (!isTyped) {
+                            drafts.showOn(progress);
+                        }
+                    }));
         }
-        call.done(Json.of("topic", topic).with("published", count), "Published %s to '%s'.".formatted(Units.count(count, "message"), topic));
+        call.done(
+                Json.of("topic", topic).with("published", count),
+                "Published %s to '%s'.".formatted(Units.count(count, "message"), topic));
     }
 }

@@ -1,12 +1,15 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import java.util.List;
-import io.mq.cli.node.Route;
+import picocli.CommandLine.Command;
 
-@Command(name = "status", aliases = {"overview", "health", "ping"}, description = "Say whether all is well, and what needs somebody.",
+@Command(
+        name = "status",
+        aliases = {"overview", "health", "ping"},
+        description = "Say whether all is well, and what needs somebody.",
         footer = "The exit status is 1 where the state is critical.")
 public record StatusCommand(Call call) implements Runnable {
 
@@ -14,9 +17,20 @@ public record StatusCommand(Call call) implements Runnable {
     public void run() {
         Json overview = call.rest().get(Route.of("overview"));
         Json health = overview.object("health");
-        call.show(overview, report -> report.lines(List.of(health.text("text")))
-                .table(overview.objects("attention"), "severity", "text")
-                .table(List.of(overview.object("totals")), "topics", "messages", "bytes", "groups", "lag", "dead", "publishedPerSecond", "deliveredPerSecond"));
+        call.show(
+                overview,
+                report -> report.lines(List.of(health.text("text")))
+                        .table(overview.objects("attention"), "severity", "text")
+                        .table(
+                                List.of(overview.object("totals")),
+                                "topics",
+                                "messages",
+                                "bytes",
+                                "groups",
+                                "lag",
+                                "dead",
+                                "publishedPerSecond",
+                                "deliveredPerSecond"));
         if (health.text("state").equals("critical")) {
             throw ExitException.failed("the state is critical");
         }

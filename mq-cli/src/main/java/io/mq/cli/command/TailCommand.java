@@ -1,12 +1,12 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
-import io.mq.cli.shell.Json;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import io.mq.cli.node.Route;
 import io.mq.cli.message.Search;
 import io.mq.cli.message.Sink;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(name = "tail", description = "Print a topic's last messages, and new ones as they come.")
 public final class TailCommand implements Runnable {
@@ -16,13 +16,20 @@ public final class TailCommand implements Runnable {
     @Mixin
     private MatchOptions match;
 
-    @Option(names = {"--last", "-n"}, paramLabel = "N", description = "Begin with so many, up to 1000. Default: 10.")
+    @Option(
+            names = {"--last", "-n"},
+            paramLabel = "N",
+            description = "Begin with so many, up to 1000. Default: 10.")
     private Integer last = 10;
 
-    @Option(names = {"--exit", "-e"}, description = "Do not wait for new ones.")
+    @Option(
+            names = {"--exit", "-e"},
+            description = "Do not wait for new ones.")
     private boolean exitsAtEnd;
 
-    @Option(names = {"--follow", "-f"}, hidden = true)
+    @Option(
+            names = {"--follow", "-f"},
+            hidden = true)
     private boolean follows;
 
     @Mixin

@@ -1,30 +1,44 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine.Command;
+import io.mq.cli.command.Values.Size;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.mq.cli.node.Route;
-import io.mq.cli.shell.Units;
 
-import io.mq.cli.command.Values.Size;
-
-@Command(name = "topic", aliases = {"topics", "stream"}, description = "List, create, change and delete topics.")
+@Command(
+        name = "topic",
+        aliases = {"topics", "stream"},
+        description = "List, create, change and delete topics.")
 public record TopicCommand(Call call) {
 
     static final class Settings {
 
-        @Option(names = {"--partitions", "-p"}, paramLabel = "N", description = "1 at first. There is no way to fewer.")
+        @Option(
+                names = {"--partitions", "-p"},
+                paramLabel = "N",
+                description = "1 at first. There is no way to fewer.")
         private Integer partitions;
 
-        @Option(names = {"--retention", "--max-age"}, paramLabel = "SPAN", description = "How long messages are kept, such as 7d, or forever.")
+        @Option(
+                names = {"--retention", "--max-age"},
+                paramLabel = "SPAN",
+                description = "How long messages are kept, such as 7d, or forever.")
         private String retention;
 
-        @Option(names = "--retention-bytes", paramLabel = "SIZE", description = "How much each partition keeps, such as 10GiB; 0 for no limit.")
+        @Option(
+                names = "--retention-bytes",
+                paramLabel = "SIZE",
+                description = "How much each partition keeps, such as 10GiB; 0 for no limit.")
         private Size retentionBytes;
 
-        @Option(names = {"--message-bytes-max", "--max-msg-size"}, paramLabel = "SIZE", description = "The largest message.")
+        @Option(
+                names = {"--message-bytes-max", "--max-msg-size"},
+                paramLabel = "SIZE",
+                description = "The largest message.")
         private Size messageBytesMax;
 
         @Option(names = "--ttl", paramLabel = "SPAN", description = "How long a message is delivered, or forever.")
@@ -43,41 +57,83 @@ public record TopicCommand(Call call) {
                     .with("ttl", ttl)
                     .with("keepUnsettled", keepsUnsettled)
                     .with("validateCompressed", validatesCompressed);
-            return Json.of("partitions", partitions).with("config", config.names().isEmpty() ? null : config);
+            return Json.of("partitions", partitions)
+                    .with("config", config.names().isEmpty() ? null : config);
         }
     }
 
-    @Command(name = "list", aliases = {"ls", "report"}, description = "List topics with their sizes and rates.")
+    @Command(
+            name = "list",
+            aliases = {"ls", "report"},
+            description = "List topics with their sizes and rates.")
     void list(@Mixin ListOptions options) {
-        options.show(call, "topics", call.rest().list(options.route("topics"), "topics"), "'mq topic create NAME' makes one.",
-                "name", "partitions", "messages", "bytes", "publishedPerSecond", "groups", "lag", "dead");
+        options.show(
+                call,
+                "topics",
+                call.rest().list(options.route("topics"), "topics"),
+                "'mq topic create NAME' makes one.",
+                "name",
+                "partitions",
+                "messages",
+                "bytes",
+                "publishedPerSecond",
+                "groups",
+                "lag",
+                "dead");
     }
 
-    @Command(name = "describe", aliases = {"info", "show"}, description = "Show a topic's settings and partitions.")
+    @Command(
+            name = "describe",
+            aliases = {"info", "show"},
+            description = "Show a topic's settings and partitions.")
     void describe(@Parameters(paramLabel = "TOPIC") String name) {
         Json topic = call.rest().get(Route.of("topics", name));
-        call.show(topic, report -> report.fields(topic, "name", "createdAt", "messages", "bytes", "scheduled", "publishedPerSecond", "deliveredPerSecond")
-                .fields(topic.object("config"))
-                .table(topic.objects("partitions"), "partition", "startOffset", "endOffset", "bytes"));
+        call.show(
+                topic,
+                report -> report.fields(
+                                topic,
+                                "name",
+                                "createdAt",
+                                "messages",
+                                "bytes",
+                                "scheduled",
+                                "publishedPerSecond",
+                                "deliveredPerSecond")
+                        .fields(topic.object("config"))
+                        .table(topic.objects("partitions"), "partition", "startOffset", "endOffset", "bytes"));
     }
 
-    @Command(name = "create", aliases = {"add", "declare"}, description = "Create a topic, unless the same one is there.")
+    @Command(
+            name = "create",
+            aliases = {"add", "declare"},
+            description = "Create a topic, unless the same one is there.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         boolean isNew = call.rest().create(Route.of("topics"), settings.toJson().with("name", name));
-        call.done(call.rest().get(Route.of("topics", name)), isNew ? "Created topic '" + name + "'." : "Topic '" + name + "' is there already.");
+        call.done(
+                call.rest().get(Route.of("topics", name)),
+                isNew ? "Created topic '" + name + "'." : "Topic '" + name + "' is there already.");
     }
 
-    @Command(name = "alter", aliases = {"edit", "update"}, description = "Change settings; what is left out stays.")
+    @Command(
+            name = "alter",
+            aliases = {"edit", "update"},
+            description = "Change settings; what is left out stays.")
     void alter(@Parameters(paramLabel = "TOPIC") String name, @Mixin Settings settings) {
         Values.require(!settings.toJson().names().isEmpty(), "say what is to change, such as --retention 7d");
         call.confirmTarget("Change topic '" + name + "'");
-        call.done(call.rest().send("PATCH", Route.of("topics", name), settings.toJson()), "Changed topic '" + name + "'.");
+        call.done(
+                call.rest().send("PATCH", Route.of("topics", name), settings.toJson()),
+                "Changed topic '" + name + "'.");
     }
 
-    @Command(name = "delete", aliases = {"rm", "del", "remove"}, description = "Delete a topic with its messages.")
+    @Command(
+            name = "delete",
+            aliases = {"rm", "del", "remove"},
+            description = "Delete a topic with its messages.")
     void delete(@Parameters(paramLabel = "TOPIC") String name) {
         Route topic = Route.of("topics", name);
-        call.confirm("Delete topic '%s' with %s".formatted(name, Units.count(call.rest().get(topic).number("messages"), "message")));
+        call.confirm("Delete topic '%s' with %s"
+                .formatted(name, Units.count(call.rest().get(topic).number("messages"), "message")));
         call.rest().send("DELETE", topic, null);
         call.done(Json.of("deleted", name), "Deleted topic '" + name + "'.");
     }

@@ -1,21 +1,21 @@
 package io.mq.cli.command;
 
-import picocli.CommandLine;
-import java.time.Duration;
 import io.mq.cli.message.Encoding;
+import io.mq.cli.message.Place;
+import io.mq.cli.message.Position;
 import io.mq.cli.shell.ExitException;
-import java.util.function.Function;
-import picocli.CommandLine.ITypeConverter;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.mq.cli.message.Place;
-import io.mq.cli.message.Position;
-import io.mq.cli.shell.Shell;
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-import io.mq.cli.shell.Units;
 
 /** The types of options, beyond picocli's own. Their errors speak of the value, and not of Java. */
 public final class Values {
@@ -54,7 +54,8 @@ public final class Values {
 
     /** Holds for the commands that have been added so far. */
     public static void register(CommandLine commands, Shell shell) {
-        commands.registerConverter(Path.class, converter(text -> shell.directory().resolve(text)))
+        commands.registerConverter(
+                        Path.class, converter(text -> shell.directory().resolve(text)))
                 .registerConverter(Integer.class, converter(text -> (int) whole(text, Integer.MAX_VALUE)))
                 .registerConverter(Long.class, converter(text -> whole(text, Long.MAX_VALUE)))
                 .registerConverter(Size.class, converter(text -> new Size(Units.parseSize(text))))

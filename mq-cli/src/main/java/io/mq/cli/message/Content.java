@@ -1,11 +1,11 @@
 package io.mq.cli.message;
 
-import java.util.Base64;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.PlainText;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import io.mq.cli.shell.PlainText;
 
 /** What a message says. Its arrays are shared, and nobody changes them. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -34,7 +34,9 @@ public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> 
         if (payloadText.isEmpty() || keyText.isPresent() != key.isPresent()) {
             return addAsBase64To(json);
         }
-        return json.with("key", keyText.orElse(null)).with("payload", payloadText.get()).with("headers", headers);
+        return json.with("key", keyText.orElse(null))
+                .with("payload", payloadText.get())
+                .with("headers", headers);
     }
 
     public Json addAsBase64To(Json json) {

@@ -1,8 +1,8 @@
 package io.mq.cli.message;
 
 import io.mq.cli.shell.Json;
-import java.util.Map;
 import io.mq.client.Message;
+import java.util.Map;
 import java.util.Optional;
 
 /**

@@ -1,14 +1,15 @@
 package io.mq.cli.message;
 
-import java.util.Arrays;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.Spelling;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.Spelling;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Makes messages of lines. A line that is none is an {@link IllegalArgumentException}.
@@ -19,7 +20,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySeparator, boolean isJson) {
 
     /** Those behind {@code partition} are what commands print about a message's past, and are passed over. */
-    private static final List<String> MEMBERS = List.of("payload", "key", "headers", "encoding", "partition", "topic", "offset", "timestamp", "attempt", "attempts", "cause", "reason");
+    private static final List<String> MEMBERS = List.of(
+            "payload",
+            "key",
+            "headers",
+            "encoding",
+            "partition",
+            "topic",
+            "offset",
+            "timestamp",
+            "attempt",
+            "attempts",
+            "cause",
+            "reason");
 
     private static final String AS_THEY_ARE = "without --json, lines are published as they are";
 
@@ -39,7 +52,8 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
         for (int at = 0; at + separator.length <= line.length; at++) {
             int behind = at + separator.length;
             if (Arrays.equals(line, at, behind, separator, 0, separator.length)) {
-                Optional<byte[]> key = at == 0 ? Optional.empty() : Optional.of(encoding.decode(Arrays.copyOf(line, at)));
+                Optional<byte[]> key =
+                        at == 0 ? Optional.empty() : Optional.of(encoding.decode(Arrays.copyOf(line, at)));
                 return plain(key, Arrays.copyOfRange(line, behind, line.length));
             }
         }
@@ -47,15 +61,21 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
     }
 
     private Draft plain(Optional<byte[]> key, byte[] payload) {
-        return new Draft(new Content(key, encoding.decode(payload), given.content().headers()), given.partition());
+        return new Draft(
+                new Content(key, encoding.decode(payload), given.content().headers()), given.partition());
     }
 
     private Draft fromJson(byte[] line) {
-        Json json = PlainText.decode(line).flatMap(Json::parse)
-                .orElseThrow(() -> new IllegalArgumentException("expected one JSON object in UTF-8, such as {\"payload\": \"…\"}; " + AS_THEY_ARE));
+        Json json = PlainText.decode(line)
+                .flatMap(Json::parse)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "expected one JSON object in UTF-8, such as {\"payload\": \"…\"}; " + AS_THEY_ARE));
         for (String name : json.names()) {
             if (!MEMBERS.contains(name)) {
-                throw new IllegalArgumentException("a message has no member '%s'; %s".formatted(PlainText.preview(name.getBytes(UTF_8), 100), Spelling.advice(name, MEMBERS, AS_THEY_ARE)));
+                throw new IllegalArgumentException("a message has no member '%s'; %s"
+                        .formatted(
+                                PlainText.preview(name.getBytes(UTF_8), 100),
+                                Spelling.advice(name, MEMBERS, AS_THEY_ARE)));
             }
         }
         if (!json.has("payload") && !json.has("key") && !json.has("headers")) {
@@ -64,7 +84,9 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
         Content own = Content.of(json, encoding);
         Map<String, String> headers = new LinkedHashMap<>(own.headers());
         headers.putAll(given.content().headers());
-        return new Draft(new Content(given.content().key().or(own::key), own.payload(), headers), given.partition().or(() -> wantedPartition(json)));
+        return new Draft(
+                new Content(given.content().key().or(own::key), own.payload(), headers),
+                given.partition().or(() -> wantedPartition(json)));
     }
 
     /** Beside an offset, the partition says where the message was, in a topic that may have had more of them. */

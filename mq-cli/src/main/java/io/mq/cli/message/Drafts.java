@@ -1,13 +1,13 @@
 package io.mq.cli.message;
-import java.util.function.ObjLongConsumer;
 
 import io.mq.cli.shell.ExitException;
-import java.io.IOException;
 import io.mq.cli.shell.Lines;
 import io.mq.cli.shell.Progress;
+import io.mq.cli.shell.Stop;
+import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SeekableByteChannel;
-import io.mq.cli.shell.Stop;
+import java.util.function.ObjLongConsumer;
 
 /** The messages in the lines of a file or pipe. Empty lines are none. */
 public final class Drafts {

@@ -1,8 +1,9 @@
 package io.mq.cli.message;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Base64;
 import java.util.Locale;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** How a key and a payload are written where only text can stand. */
 public enum Encoding {

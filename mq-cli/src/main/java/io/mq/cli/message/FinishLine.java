@@ -1,13 +1,13 @@
 package io.mq.cli.message;
 
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
-import io.mq.cli.shell.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.mq.cli.node.RestClient;
-import io.mq.cli.node.Route;
 import java.util.TreeMap;
 
 /**
@@ -52,7 +52,9 @@ final class FinishLine {
 
     /** Finishes partitions from which nothing is to come, until it finds one that is worth waiting for. */
     void askNode() {
-        Json group = reading.group().flatMap(name -> rest.find(Route.of("groups", name))).orElse(Json.empty());
+        Json group = reading.group()
+                .flatMap(name -> rest.find(Route.of("groups", name)))
+                .orElse(Json.empty());
         for (Json progress : group.objects("partitions")) {
             if (progress.text("topic").equals(reading.topic()) && progress.has("committedOffset")) {
                 next.put((int) progress.number("partition"), progress.number("committedOffset"));
@@ -67,7 +69,9 @@ final class FinishLine {
     }
 
     private boolean hasMore(int partition, String filter) {
-        Position from = next.containsKey(partition) ? new Position(false, Optional.of(next.get(partition)), Optional.empty()) : reading.from();
+        Position from = next.containsKey(partition)
+                ? new Position(false, Optional.of(next.get(partition)), Optional.empty())
+                : reading.from();
         long end = ends.get(partition);
         if (from.isLatest() || from.offset().orElse(0L) >= end) {
             return false;

@@ -1,21 +1,20 @@
 package io.mq.cli.message;
 
-import io.mq.client.ConsumedMessage;
-import io.mq.client.ConsumerConfig;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
 import io.mq.cli.node.Grpc;
-import java.util.HashMap;
-import io.mq.cli.shell.Json;
-import java.util.Map;
-import io.mq.client.MqException;
 import io.mq.cli.node.RestClient;
-import java.util.Set;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Stop;
-import io.mq.client.TopicPartition;
 import io.mq.cli.shell.Units;
-
+import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 
 /** Reads a topic in order, alone or in a log group, which commits exactly what the sink has taken. */
 public final class LogReader {
@@ -46,20 +45,31 @@ public final class LogReader {
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
-long busyNanos = System.nanoTime();
-while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
-stop.check();
-if (poll(consumer, finish)) { busyNanos = System.nanoTime(); } else if (reading.hasTimedOutSince(busyNanos)) { break; } else if (reading.exitsAtEnd()) { finish.askNode(); }
-}
-return taken;
+                long busyNanos = System.nanoTime();
+                while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
+                    stop.check();
+                    if (poll(consumer, finish)) {
+                        busyNanos = System.nanoTime();
+                    } else if (reading.hasTimedOutSince(busyNanos)) {
+                        break;
+                    } else if (reading.exitsAtEnd()) {
+                        finish.askNode();
+                    }
+                }
+                return taken;
             } catch (ExitException e) {
-                throw reading.group().map(group -> e.leaving("group '%s' has moved on by %s".formatted(group, Units.count(taken, "message")))).orElse(e);
+                throw reading.group()
+                        .map(group -> e.leaving(
+                                "group '%s' has moved on by %s".formatted(group, Units.count(taken, "message"))))
+                        .orElse(e);
             }
         });
     }
 
     private ConsumerConfig config() {
-        ConsumerConfig.Builder config = reading.group().map(group -> ConsumerConfig.group(group, reading.topic()).manualCommit()).orElseGet(() -> ConsumerConfig.alone(reading.topic()));
+        ConsumerConfig.Builder config = reading.group()
+                .map(group -> ConsumerConfig.group(group, reading.topic()).manualCommit())
+                .orElseGet(() -> ConsumerConfig.alone(reading.topic()));
         if (sink.isSlow()) {
             config.pollMessagesMax(1);
         }
@@ -67,14 +77,15 @@ return taken;
     }
 
     /** @return whether the sink has taken anything */
-private boolean poll(Consumer consumer, FinishLine finish) {
+    private boolean poll(Consumer consumer, FinishLine finish) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
         for (ConsumedMessage message : consumer.poll(POLL)) {
             if (taken + count == reading.messagesMax()) {
                 break;
             }
-            if (!reading.covers(message.partition()) || (reading.exitsAtEnd() && !finish.admits(message.partition(), message.offset()))) {
+            if (!reading.covers(message.partition())
+                    || (reading.exitsAtEnd() && !finish.admits(message.partition(), message.offset()))) {
                 consumer.pause(message.topicPartition());
                 continue;
             }
@@ -85,8 +96,9 @@ private boolean poll(Consumer consumer, FinishLine finish) {
         if (count > 0) {
             sink.flush();
             commit(consumer, next);
-            taken += count; }
-return count > 0;
+            taken += count;
+        }
+        return count > 0;
     }
 
     private void commit(Consumer consumer, Map<TopicPartition, Long> next) {

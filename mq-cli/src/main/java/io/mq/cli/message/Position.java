@@ -1,10 +1,10 @@
 package io.mq.cli.message;
 
-import java.time.Instant;
 import io.mq.cli.shell.Json;
-import java.util.Optional;
-import io.mq.client.StartFrom;
 import io.mq.cli.shell.Units;
+import io.mq.client.StartFrom;
+import java.time.Instant;
+import java.util.Optional;
 
 /** Where to read from in each partition: the end, an offset, a time, or with none of them the beginning. */
 public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant> time) {
@@ -24,9 +24,13 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
             return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
         }
         // This is how kcat writes a time.
-if (text.matches("s@\\d{1,14}")) { return new Position(false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2))))); }
-if (text.matches("-\\d+")) {
-            throw new IllegalArgumentException("'mq tail TOPIC -n %s' shows the last ones".formatted(text.substring(1)));
+        if (text.matches("s@\\d{1,14}")) {
+            return new Position(
+                    false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2)))));
+        }
+        if (text.matches("-\\d+")) {
+            throw new IllegalArgumentException(
+                    "'mq tail TOPIC -n %s' shows the last ones".formatted(text.substring(1)));
         }
         try {
             return new Position(false, Optional.empty(), Optional.of(Units.parseTime(text)));
@@ -37,10 +41,14 @@ if (text.matches("-\\d+")) {
 
     /** As the body of a seek. */
     public Json toJson() {
-        return offset.map(at -> Json.of("offset", at)).or(() -> time.map(at -> Json.of("time", at))).orElse(Json.of("to", isLatest ? "latest" : "earliest"));
+        return offset.map(at -> Json.of("offset", at))
+                .or(() -> time.map(at -> Json.of("time", at)))
+                .orElse(Json.of("to", isLatest ? "latest" : "earliest"));
     }
 
     StartFrom toStart() {
-        return offset.map(StartFrom::offset).or(() -> time.map(StartFrom::time)).orElse(isLatest ? StartFrom.latest() : StartFrom.earliest());
+        return offset.map(StartFrom::offset)
+                .or(() -> time.map(StartFrom::time))
+                .orElse(isLatest ? StartFrom.latest() : StartFrom.earliest());
     }
 }

@@ -1,16 +1,17 @@
 package io.mq.cli.message;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mq.cli.shell.ExitException;
-import java.util.function.Function;
-import java.util.List;
-import java.util.regex.Matcher;
 import io.mq.cli.shell.Output;
-import java.util.regex.Pattern;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Shell;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Prints messages: byte for byte into a file or pipe, and as plain text on a terminal. */
 public final class PrintSink implements Sink {
@@ -39,7 +40,8 @@ public final class PrintSink implements Sink {
             if (token.startsWith("%")) {
                 parts.add(shell.isOutputTerminal() ? field(token).andThen(PrintSink::shown) : field(token));
             } else {
-                byte[] literal = bytes(token.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0"));
+                byte[] literal =
+                        bytes(token.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0"));
                 parts.add(message -> literal);
             }
         }
@@ -51,13 +53,18 @@ public final class PrintSink implements Sink {
             case "%s" -> message -> message.content().payload();
             case "%S" -> message -> bytes(message.content().payload().length);
             case "%k" -> message -> message.content().key().orElse(new byte[0]);
-            case "%h" -> message -> bytes(message.content().headers().entrySet().stream().map(header -> header.getKey() + "=" + header.getValue()).collect(Collectors.joining(",")));
+            case "%h" ->
+                message -> bytes(message.content().headers().entrySet().stream()
+                        .map(header -> header.getKey() + "=" + header.getValue())
+                        .collect(Collectors.joining(",")));
             case "%t" -> message -> bytes(message.topic());
             case "%p" -> message -> bytes(message.partition());
             case "%o" -> message -> bytes(message.offset());
             case "%T" -> message -> bytes(message.timestamp().toEpochMilli());
             case "%%" -> message -> bytes("%");
-            default -> throw ExitException.wrongCall("--format has " + placeholder + ", which is none of %s %S %k %h %t %p %o %T %%");
+            default ->
+                throw ExitException.wrongCall(
+                        "--format has " + placeholder + ", which is none of %s %S %k %h %t %p %o %T %%");
         };
     }
 

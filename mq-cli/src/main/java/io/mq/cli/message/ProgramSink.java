@@ -1,20 +1,20 @@
 package io.mq.cli.message;
 
-import java.time.Duration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mq.cli.shell.ExitException;
-import java.util.HashMap;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.Shell;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.io.OutputStream;
-import io.mq.cli.shell.PlainText;
 import java.util.Set;
-import io.mq.cli.shell.Shell;
 import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.lang.ProcessBuilder.Redirect;
 
 /**
  * Runs a shell command for each message. The message is in its input and environment, never in its text. Safe for use
@@ -80,7 +80,9 @@ public final class ProgramSink implements Sink {
                 .redirectError(Redirect.INHERIT);
         builder.environment().keySet().removeIf(name -> name.equals("MQ_KEY") || name.startsWith("MQ_HEADER_"));
         builder.environment().putAll(variables(message));
-        byte[] input = isJson ? (message.toJson() + "\n").getBytes(UTF_8) : message.content().payload();
+        byte[] input = isJson
+                ? (message.toJson() + "\n").getBytes(UTF_8)
+                : message.content().payload();
         try {
             Process process = builder.start();
             new Thread(() -> feed(process, input), "mq-exec-input").start();
@@ -98,7 +100,10 @@ public final class ProgramSink implements Sink {
         variables.put("MQ_TIMESTAMP", message.timestamp().toString());
         variables.put("MQ_ATTEMPT", message.attempt().orElse(1).toString());
         message.content().key().flatMap(PlainText::decode).ifPresent(key -> variables.put("MQ_KEY", key));
-        message.content().headers().forEach((name, value) -> variables.put("MQ_HEADER_" + name.replaceAll("\\W", "_").toUpperCase(Locale.ROOT), value));
+        message.content()
+                .headers()
+                .forEach((name, value) ->
+                        variables.put("MQ_HEADER_" + name.replaceAll("\\W", "_").toUpperCase(Locale.ROOT), value));
         variables.values().removeIf(value -> value.contains("\0") || value.length() > VARIABLE_CHARS_MAX);
         return variables;
     }

@@ -1,16 +1,15 @@
 package io.mq.cli.message;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
 import io.mq.cli.node.Grpc;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Stop;
 import io.mq.client.MqException;
 import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
-import io.mq.cli.node.RestClient;
-import io.mq.cli.shell.Stop;
-
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Publishes lines as a stream, and can say which of them are stored when that ends early. */
@@ -53,7 +52,12 @@ public final class Publisher {
      * @return how many messages that was
      */
     public static long publish(RestClient rest, String topic, Stop stop, Consumer<Publisher> source) {
-        return Grpc.with(rest, client -> new Publisher(client.producer(ProducerConfig.builder(topic).deliveryTimeout(DELIVERY_TIMEOUT).build())).run(source, stop));
+        return Grpc.with(
+                rest,
+                client -> new Publisher(client.producer(ProducerConfig.builder(topic)
+                                .deliveryTimeout(DELIVERY_TIMEOUT)
+                                .build()))
+                        .run(source, stop));
     }
 
     private long run(Consumer<Publisher> source, Stop stop) {
@@ -98,7 +102,10 @@ public final class Publisher {
         }
         producer.close(STOP_TIMEOUT);
         if (confirmed.get() < sent) {
-            throw (earliest.get() == null ? ExitException.failed("stopped") : earliest.get().toExit()).leaving(account());
+            throw (earliest.get() == null
+                            ? ExitException.failed("stopped")
+                            : earliest.get().toExit())
+                    .leaving(account());
         }
     }
 
@@ -107,6 +114,7 @@ public final class Publisher {
         if (stored == sent) {
             return sent == 0 ? "nothing was published" : "all up to line " + lastLine + " is published, and no more";
         }
-        return "of the messages up to line %s, published: %s, not published: %s, unknown: %s".formatted(lastLine, stored, refused, sent - stored - refused.get());
+        return "of the messages up to line %s, published: %s, not published: %s, unknown: %s"
+                .formatted(lastLine, stored, refused, sent - stored - refused.get());
     }
 }

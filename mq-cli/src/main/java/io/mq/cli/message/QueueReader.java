@@ -1,23 +1,22 @@
 package io.mq.cli.message;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
 import io.mq.cli.node.Grpc;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import io.mq.client.DeliveryState;
 import io.mq.client.LeasedMessage;
 import io.mq.client.MqException;
 import io.mq.client.QueueWorker;
-import io.mq.cli.node.RestClient;
-import io.mq.cli.node.Route;
 import io.mq.client.SettleException;
-import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Units;
 import io.mq.client.WorkerConfig;
-
-import io.mq.client.DeliveryState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Works as a member of a queue group: settles each message by how the sink takes it, and gives back the rest. */
 public final class QueueReader {
@@ -39,8 +38,8 @@ public final class QueueReader {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
-private final AtomicLong running = new AtomicLong();
-private volatile long busyNanos;
+    private final AtomicLong running = new AtomicLong();
+    private volatile long busyNanos;
 
     public QueueReader(Reading reading, Sink sink, Shell shell) {
         this.reading = reading;
@@ -64,17 +63,18 @@ private volatile long busyNanos;
                 awaitEnd(rest, opened.join());
                 return acknowledged.get();
             } catch (ExitException e) {
-                throw e.leaving("%s acknowledged, the others stay in group '%s'".formatted(Units.count(acknowledged.get(), "message"), group));
+                throw e.leaving("%s acknowledged, the others stay in group '%s'"
+                        .formatted(Units.count(acknowledged.get(), "message"), group));
             }
         });
     }
 
     private void awaitEnd(RestClient rest, QueueWorker worker) {
-busyNanos = System.nanoTime();
+        busyNanos = System.nanoTime();
         try {
             while (!shell.stop().comesWithin(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
                 boolean isIdle = running.get() == 0 && reading.hasTimedOutSince(busyNanos);
-if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
+                if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
                     break;
                 }
             }
@@ -104,13 +104,19 @@ if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest
             throw giveBack();
         }
         running.incrementAndGet();
-try { sink.accept(Received.of(message));
+        try {
+            sink.accept(Received.of(message));
             sink.flush();
         } catch (FailedMessageException e) {
             shell.note("mq: " + e.getMessage());
             throw e.verdict();
         } catch (RuntimeException e) {
-            failure.compareAndSet(null, e); throw giveBack(); } finally { busyNanos = System.nanoTime(); running.decrementAndGet(); }
+            failure.compareAndSet(null, e);
+            throw giveBack();
+        } finally {
+            busyNanos = System.nanoTime();
+            running.decrementAndGet();
+        }
     }
 
     /** The worker is closed first, or the message would come straight back to it. */
@@ -121,7 +127,8 @@ try { sink.accept(Received.of(message));
 
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
-            shell.note("mq: message %s may come again: %s".formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
+            shell.note("mq: message %s may come again: %s"
+                    .formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();
         }

@@ -1,37 +1,51 @@
 package io.mq.cli.message;
 
-import java.nio.ByteBuffer;
-import io.mq.client.ConsumedMessage;
-import java.time.Instant;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.PlainText;
+import io.mq.client.ConsumedMessage;
 import io.mq.client.LeasedMessage;
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import io.mq.cli.shell.PlainText;
 
 /**
  * A message as it was read, by whichever call.
  *
  * @param attempt from 1 on in a queue group; else empty
  */
-public record Received(String topic, int partition, long offset, Instant timestamp, Content content, Optional<Integer> attempt) {
+public record Received(
+        String topic, int partition, long offset, Instant timestamp, Content content, Optional<Integer> attempt) {
 
     /** Of an answer of REST, which has base64. */
     public static Received of(String topic, Json message) {
-        return new Received(topic, (int) message.number("partition"), message.number("offset"), Instant.parse(message.text("timestamp")), Content.of(message, Encoding.BASE64), Optional.empty());
+        return new Received(
+                topic,
+                (int) message.number("partition"),
+                message.number("offset"),
+                Instant.parse(message.text("timestamp")),
+                Content.of(message, Encoding.BASE64),
+                Optional.empty());
     }
 
     static Received of(ConsumedMessage message) {
         Map<String, String> headers = new LinkedHashMap<>();
         message.headers().forEach(header -> headers.put(header.name(), header.value()));
         Content content = new Content(message.key().map(Received::bytes), message.payloadBytes(), headers);
-        return new Received(message.topic(), message.partition(), message.offset(), message.timestamp(), content, Optional.empty());
+        return new Received(
+                message.topic(), message.partition(), message.offset(), message.timestamp(), content, Optional.empty());
     }
 
     static Received of(LeasedMessage message) {
         Content content = new Content(message.key().map(Received::bytes), message.payloadBytes(), message.headers());
-        return new Received(message.topic(), message.partition(), message.offset(), message.timestamp(), content, Optional.of(message.attempt()));
+        return new Received(
+                message.topic(),
+                message.partition(),
+                message.offset(),
+                message.timestamp(),
+                content,
+                Optional.of(message.attempt()));
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -51,10 +65,17 @@ public record Received(String topic, int partition, long offset, Instant timesta
 
     /** For a table, which has room for the beginnings of key and payload. */
     public Json toRow() {
-        return origin().with("key", content.key().map(key -> PlainText.preview(key, 40)).orElse(null)).with("payload", PlainText.preview(content.payload(), 100));
+        return origin().with(
+                        "key",
+                        content.key().map(key -> PlainText.preview(key, 40)).orElse(null))
+                .with("payload", PlainText.preview(content.payload(), 100));
     }
 
     private Json origin() {
-        return Json.of("topic", topic).with("partition", partition).with("offset", offset).with("timestamp", timestamp).with("attempt", attempt.orElse(null));
+        return Json.of("topic", topic)
+                .with("partition", partition)
+                .with("offset", offset)
+                .with("timestamp", timestamp)
+                .with("attempt", attempt.orElse(null));
     }
 }

@@ -1,10 +1,9 @@
 package io.mq.cli.message;
 
-import io.mq.cli.shell.Json;
-import java.util.Optional;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
-
+import io.mq.cli.shell.Json;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Follows the cursor of a search, of which a node does only a bounded piece for each request. */
@@ -20,7 +19,8 @@ public final class Search {
         long left = messagesMax;
         Optional<String> cursor = Optional.empty();
         do {
-            Json page = rest.get(query.with("max", Math.min(left, PAGE_MESSAGES_MAX)).with("cursor", cursor.orElse(null)));
+            Json page = rest.get(
+                    query.with("max", Math.min(left, PAGE_MESSAGES_MAX)).with("cursor", cursor.orElse(null)));
             pages.accept(page);
             left -= page.objects("messages").size();
             cursor = page.find("cursor");

@@ -1,15 +1,15 @@
 package io.mq.cli.node;
 
 import io.mq.cli.shell.ExitException;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.mq.cli.shell.Json;
-import java.util.List;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.mq.cli.shell.PrivateFiles;
 import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.Spelling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Targets by name, in a file that only its user may read:
@@ -35,8 +35,10 @@ public final class ContextStore {
             return new ContextStore(file, Json.empty());
         }
         try {
-            return new ContextStore(file, Json.parse(Files.readString(file))
-                    .orElseThrow(() -> ExitException.failed(file + " is not JSON; mend it, or delete it")));
+            return new ContextStore(
+                    file,
+                    Json.parse(Files.readString(file))
+                            .orElseThrow(() -> ExitException.failed(file + " is not JSON; mend it, or delete it")));
         } catch (IOException e) {
             throw ExitException.failed(file + " cannot be read", e);
         }
@@ -54,18 +56,21 @@ public final class ContextStore {
         Json saved = content.object("contexts").object(known(name));
         return new Target(
                 Target.address(saved.text("server")),
-                saved.find("grpc"), saved.find("ca").map(Path::of),
+                saved.find("grpc"),
+                saved.find("ca").map(Path::of),
                 saved.find("secret").map(secret -> new Credentials(saved.find("user"), secret)));
     }
 
     public void put(String name, Target target) {
-        Json saved = Json.of("server", target.server()).with("grpc", target.grpc().orElse(null));
+        Json saved =
+                Json.of("server", target.server()).with("grpc", target.grpc().orElse(null));
         target.authorities().ifPresent(pem -> {
             // A wrong file is better refused now than by each later command.
             TrustedAuthorities.context(pem);
             saved.with("ca", pem.toAbsolutePath());
         });
-        target.credentials().ifPresent(who -> saved.with("user", who.user().orElse(null)).with("secret", who.secret()));
+        target.credentials()
+                .ifPresent(who -> saved.with("user", who.user().orElse(null)).with("secret", who.secret()));
         content.with("contexts", content.object("contexts").with(name, saved));
         save();
     }
@@ -83,7 +88,8 @@ public final class ContextStore {
 
     private String known(String name) {
         if (!names().contains(name)) {
-            throw ExitException.wrongCall("there is no context '%s'; %s".formatted(name, Spelling.advice(name, names(), "'mq context list' shows them")));
+            throw ExitException.wrongCall("there is no context '%s'; %s"
+                    .formatted(name, Spelling.advice(name, names(), "'mq context list' shows them")));
         }
         return name;
     }

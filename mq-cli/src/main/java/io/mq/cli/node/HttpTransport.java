@@ -1,19 +1,19 @@
 package io.mq.cli.node;
 
-import java.time.Duration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mq.cli.shell.ExitException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.time.Duration;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
@@ -52,20 +52,27 @@ final class HttpTransport {
         try (Socket socket = new Socket(Proxy.NO_PROXY);
                 DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
             connection.bind(connect(socket));
-            ClassicHttpResponse response = new HttpRequestExecutor().execute(request(method, route, body, accept), connection, HttpCoreContext.create());
-            return new Answer(response.getCode(), response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
+            ClassicHttpResponse response = new HttpRequestExecutor()
+                    .execute(request(method, route, body, accept), connection, HttpCoreContext.create());
+            return new Answer(
+                    response.getCode(),
+                    response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {
-            throw ExitException.failed("no TLS with %s: %s; --ca names the authority that vouches for the node".formatted(server, e.getMessage()));
+            throw ExitException.failed("no TLS with %s: %s; --ca names the authority that vouches for the node"
+                    .formatted(server, e.getMessage()));
         } catch (SocketTimeoutException e) {
             throw ExitException.failed("%s does not answer in time%s".formatted(server, doubt));
         } catch (IOException | HttpException e) {
             // Its message may have bytes of another protocol in it.
-            throw ExitException.failed("%s gives no HTTP answer%s; --server names a node's HTTP address, https://… with TLS".formatted(server, doubt));
+            throw ExitException.failed(
+                    "%s gives no HTTP answer%s; --server names a node's HTTP address, https://… with TLS"
+                            .formatted(server, doubt));
         }
     }
 
     private ClassicHttpRequest request(String method, Route route, String body, String accept) {
-        ClassicHttpRequest request = new BasicClassicHttpRequest(method, target.server().getRawPath() + "/api/v1" + route.text());
+        ClassicHttpRequest request =
+                new BasicClassicHttpRequest(method, target.server().getRawPath() + "/api/v1" + route.text());
         request.addHeader("Host", target.server().getRawAuthority());
         request.addHeader("Accept", accept);
         target.credentials().ifPresent(who -> request.addHeader("Authorization", who.authorization()));
@@ -85,13 +92,15 @@ final class HttpTransport {
         URI server = target.server();
         boolean hasTls = Target.hasTls(server);
         if (hasTls && tls == null) {
-            tls = target.authorities().map(pem -> TrustedAuthorities.context(pem).getSocketFactory())
+            tls = target.authorities()
+                    .map(pem -> TrustedAuthorities.context(pem).getSocketFactory())
                     .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
         }
         int usualPort = hasTls ? 443 : 80;
         int port = server.getPort() < 0 ? usualPort : server.getPort();
         try {
-            socket.connect(new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
+            socket.connect(
+                    new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
         } catch (IOException e) {
             throw ExitException.failed(server + " does not answer; 'mq server' starts a node, --server names another");
         }

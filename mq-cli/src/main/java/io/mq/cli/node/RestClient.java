@@ -1,17 +1,17 @@
 package io.mq.cli.node;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import java.util.Optional;
-import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.Spelling;
-import io.mq.cli.shell.Stop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.cli.node.HttpTransport.Answer;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.PlainText;
+import io.mq.cli.shell.Spelling;
+import io.mq.cli.shell.Stop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.hc.core5.http.HttpStatus;
 
@@ -89,7 +89,11 @@ public final class RestClient {
     /** @param kind "topic" or "group" */
     public List<String> firstNames(String kind, String prefix) {
         Json page = get(Route.of(kind + "s").with("prefix", prefix));
-        return kind.equals("group") ? page.texts("groups") : page.objects("topics").stream().map(topic -> topic.text("name")).toList();
+        return kind.equals("group")
+                ? page.texts("groups")
+                : page.objects("topics").stream()
+                        .map(topic -> topic.text("name"))
+                        .toList();
     }
 
     private Answer ask(String method, Route route, Json body, String accept) {
@@ -107,20 +111,30 @@ public final class RestClient {
     }
 
     private Json json(Answer answer) {
-        return accepted(answer).body().isEmpty() ? Json.empty() : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(foreign(answer)));
+        return accepted(answer).body().isEmpty()
+                ? Json.empty()
+                : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(foreign(answer)));
     }
 
     private Answer accepted(Answer answer) {
         if (answer.status() < HttpStatus.SC_REDIRECTION) {
             return answer;
         }
-        boolean isStranger = answer.status() == HttpStatus.SC_UNAUTHORIZED && target.credentials().isEmpty();
-        String text = Json.parse(answer.body()).filter(problem -> problem.has("detail")).map(this::inWords).orElseGet(() -> foreign(answer));
+        boolean isStranger = answer.status() == HttpStatus.SC_UNAUTHORIZED
+                && target.credentials().isEmpty();
+        String text = Json.parse(answer.body())
+                .filter(problem -> problem.has("detail"))
+                .map(this::inWords)
+                .orElseGet(() -> foreign(answer));
         throw ExitException.failed(text + (isStranger ? "; --user or --token-file says who asks" : ""));
     }
 
     private String foreign(Answer answer) {
-        return "%s answers %s, but not as a node does that is ready: %s".formatted(target.server(), answer.status(), PlainText.preview(answer.body().strip().getBytes(UTF_8), 200));
+        return "%s answers %s, but not as a node does that is ready: %s"
+                .formatted(
+                        target.server(),
+                        answer.status(),
+                        PlainText.preview(answer.body().strip().getBytes(UTF_8), 200));
     }
 
     private String inWords(Json problem) {
@@ -132,9 +146,17 @@ public final class RestClient {
     }
 
     private String missing(String kind, String member, Json problem) {
-        return problem.object("metadata").find(member)
-                .map(name -> "there is no %s '%s'; %s'mq %s create %s' makes it".formatted(kind, name,
-                        Spelling.nearest(name, firstNames(kind, "")).map(near -> "the nearest is '" + near + "', and ").orElse(""), kind, name))
+        return problem.object("metadata")
+                .find(member)
+                .map(name -> "there is no %s '%s'; %s'mq %s create %s' makes it"
+                        .formatted(
+                                kind,
+                                name,
+                                Spelling.nearest(name, firstNames(kind, ""))
+                                        .map(near -> "the nearest is '" + near + "', and ")
+                                        .orElse(""),
+                                kind,
+                                name))
                 .orElse(problem.text("detail"));
     }
 }

@@ -1,8 +1,9 @@
 package io.mq.cli.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mq.cli.shell.ExitException;
 import java.net.URLEncoder;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A path below {@code /api/v1} with its query, in which names and values are escaped. */
 public record Route(String text) {
@@ -29,7 +30,9 @@ public record Route(String text) {
 
     /** With one more parameter, unless its value is null. */
     public Route with(String name, Object value) {
-        return value == null ? this : new Route(text + (text.contains("?") ? "&" : "?") + escaped(name) + "=" + escaped(value.toString()));
+        return value == null
+                ? this
+                : new Route(text + (text.contains("?") ? "&" : "?") + escaped(name) + "=" + escaped(value.toString()));
     }
 
     private static String escaped(String text) {

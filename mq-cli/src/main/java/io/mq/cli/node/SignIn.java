@@ -1,13 +1,13 @@
 package io.mq.cli.node;
 
 import io.mq.cli.shell.ExitException;
-import java.nio.file.Files;
-import java.io.IOException;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.nio.file.Path;
-import picocli.CommandLine.ScopeType;
 import io.mq.cli.shell.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 /**
  * The options that say who asks. There is none for the password itself: everybody on the machine may read the command
@@ -18,14 +18,25 @@ public final class SignIn {
     /** The environment variable with the password. */
     private static final String PASSWORD = "MQ_PASSWORD";
 
-    @Option(names = "--user", paramLabel = "USER", scope = ScopeType.INHERIT,
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            scope = ScopeType.INHERIT,
             description = "Who asks. The password is in " + PASSWORD + " or --password-file, or is asked for.")
     private String user;
 
-    @Option(names = "--password-file", paramLabel = "FILE", scope = ScopeType.INHERIT, description = "A file with the password of --user.")
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "A file with the password of --user.")
     private Path passwordFile;
 
-    @Option(names = "--token-file", paramLabel = "FILE", scope = ScopeType.INHERIT, description = "A file with a token, instead of user and password.")
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "A file with a token, instead of user and password.")
     private Path tokenFile;
 
     /** Empty where the options name nobody. */

@@ -1,11 +1,11 @@
 package io.mq.cli.node;
 
 import io.mq.cli.shell.ExitException;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A node, and how to come in there.
@@ -21,7 +21,10 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
 
     private static final int PORT_MAX = 65_535;
 
-    public Target { grpc.filter(text -> !text.matches("[^/]+:\\d+")).ifPresent(text -> { throw ExitException.wrongCall("--grpc %s is no address such as 127.0.0.1:50051".formatted(text)); });
+    public Target {
+        grpc.filter(text -> !text.matches("[^/]+:\\d+")).ifPresent(text -> {
+            throw ExitException.wrongCall("--grpc %s is no address such as 127.0.0.1:50051".formatted(text));
+        });
         if (credentials.isPresent() && !isPrivate(server)) {
             throw ExitException.wrongCall("A password or token is not sent in plain text; give --server=https://…");
         }

@@ -1,11 +1,11 @@
 package io.mq.cli.node;
 
+import io.mq.cli.shell.Shell;
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import java.util.Optional;
-import java.nio.file.Path;
 import picocli.CommandLine.ScopeType;
-import io.mq.cli.shell.Shell;
 
 /** Says which node is meant. Options come before the environment, and that before the current context. */
 public final class TargetOptions {
@@ -14,22 +14,35 @@ public final class TargetOptions {
 
     private final Shell shell;
 
-    @Option(names = {"--server", "-s", "--url"}, paramLabel = "URL", scope = ScopeType.INHERIT,
+    @Option(
+            names = {"--server", "-s", "--url"},
+            paramLabel = "URL",
+            scope = ScopeType.INHERIT,
             description = "A node's HTTP address. Default: MQ_SERVER, the context's, or " + USUAL_SERVER + ".")
     private String server;
 
-    @Option(names = "--context", paramLabel = "CONTEXT", scope = ScopeType.INHERIT,
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            scope = ScopeType.INHERIT,
             description = "A saved address with its sign-in. Default: MQ_CONTEXT, or the current one.")
     private String context;
 
-    @Option(names = "--ca", paramLabel = "FILE", scope = ScopeType.INHERIT,
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
             description = "The authorities, as PEM, that may vouch for the node. Default: those that Java trusts.")
     private Path authorities;
 
-    @Option(names = "--grpc", paramLabel = "HOST:PORT", scope = ScopeType.INHERIT, description = "Its gRPC address, where a tunnel or proxy has another than the node tells.")
-private String grpc;
+    @Option(
+            names = "--grpc",
+            paramLabel = "HOST:PORT",
+            scope = ScopeType.INHERIT,
+            description = "Its gRPC address, where a tunnel or proxy has another than the node tells.")
+    private String grpc;
 
-@Mixin
+    @Mixin
     private final SignIn signIn = new SignIn();
 
     public TargetOptions(Shell shell) {
@@ -42,16 +55,21 @@ private String grpc;
     }
 
     /** A saved target as the options change it. With another address it begins anew, without the former secret. */
-public Target amend(Optional<Target> saved) { return over(saved.filter(former -> server == null || Target.address(server).equals(former.server()))); }
+    public Target amend(Optional<Target> saved) {
+        return over(
+                saved.filter(former -> server == null || Target.address(server).equals(former.server())));
+    }
 
-/** What the options say, with the rest from a saved target. */
-private Target over(Optional<Target> saved) {
+    /** What the options say, with the rest from a saved target. */
+    private Target over(Optional<Target> saved) {
         return new Target(
                 Optional.ofNullable(server)
                         .map(Target::address)
                         .or(() -> saved.map(Target::server))
-                        .orElseGet(() -> Target.address(shell.variable("MQ_SERVER").orElse(USUAL_SERVER))),
-                Optional.ofNullable(grpc).or(() -> saved.flatMap(Target::grpc)), Optional.ofNullable(authorities).or(() -> saved.flatMap(Target::authorities)),
+                        .orElseGet(
+                                () -> Target.address(shell.variable("MQ_SERVER").orElse(USUAL_SERVER))),
+                Optional.ofNullable(grpc).or(() -> saved.flatMap(Target::grpc)),
+                Optional.ofNullable(authorities).or(() -> saved.flatMap(Target::authorities)),
                 signIn.credentials(shell).or(() -> saved.flatMap(Target::credentials)));
     }
 
@@ -60,7 +78,9 @@ private Target over(Optional<Target> saved) {
         if (server != null) {
             return Optional.empty();
         }
-        return contextName().map(name -> "context " + name).or(() -> shell.variable("MQ_SERVER").map(url -> "MQ_SERVER"));
+        return contextName()
+                .map(name -> "context " + name)
+                .or(() -> shell.variable("MQ_SERVER").map(url -> "MQ_SERVER"));
     }
 
     /** An address that is given gets no context's secret, unless {@code --context} says so. */

@@ -1,7 +1,6 @@
 package io.mq.cli.node;
 
 import io.mq.cli.shell.ExitException;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,8 +13,6 @@ import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
 /** TLS with servers for which the authorities in a PEM file vouch, and with no others. */
 final class TrustedAuthorities {

@@ -1,11 +1,11 @@
 package io.mq.cli.shell;
 
-import java.nio.file.AccessDeniedException;
-import java.nio.charset.CharacterCodingException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
-import java.util.Objects;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Ends a command. The message is for its user: the cause, and the next step. */
 public class ExitException extends RuntimeException {
@@ -51,7 +51,8 @@ public class ExitException extends RuntimeException {
 
     /** The same end, with what has and has not been done until then. */
     public ExitException leaving(String state) {
-        return new ExitException(status, (getMessage().isEmpty() ? "the output was closed" : getMessage()) + "; " + state);
+        return new ExitException(
+                status, (getMessage().isEmpty() ? "the output was closed" : getMessage()) + "; " + state);
     }
 
     public int status() {

@@ -1,22 +1,22 @@
 package io.mq.cli.shell;
 
-import java.util.Collection;
-import java.io.IOException;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import com.google.gson.Strictness;
-import java.io.StringReader;
 
 /** A JSON object. A member that is missing reads as empty or 0, since nodes leave out what has no value. */
 public record Json(JsonObject members) {
@@ -34,7 +34,8 @@ public record Json(JsonObject members) {
         JsonReader reader = new JsonReader(new StringReader(text));
         reader.setStrictness(Strictness.STRICT);
         try {
-            return JsonParser.parseReader(reader) instanceof JsonObject object && reader.peek() == JsonToken.END_DOCUMENT
+            return JsonParser.parseReader(reader) instanceof JsonObject object
+                            && reader.peek() == JsonToken.END_DOCUMENT
                     ? Optional.of(new Json(object))
                     : Optional.empty();
         } catch (JsonParseException | IOException e) {
@@ -106,7 +107,10 @@ public record Json(JsonObject members) {
     }
 
     public List<Json> objects(String name) {
-        return items(name).filter(JsonElement::isJsonObject).map(item -> new Json(item.getAsJsonObject())).toList();
+        return items(name)
+                .filter(JsonElement::isJsonObject)
+                .map(item -> new Json(item.getAsJsonObject()))
+                .toList();
     }
 
     public List<String> texts(String name) {

@@ -1,11 +1,11 @@
 package io.mq.cli.shell;
-import java.util.HexFormat;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 
 /** Reads lines as bytes, without their LF or CRLF and without a byte order mark. */
 public final class Lines {

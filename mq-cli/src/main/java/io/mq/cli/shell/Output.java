@@ -1,13 +1,14 @@
 package io.mq.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
-import java.io.IOException;
-import java.util.Locale;
-import java.io.OutputStream;
 import java.nio.channels.WritableByteChannel;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Locale;
 
 /** Standard output. Unlike {@code System.out}, it ends the command when it cannot be written. */
 public final class Output {

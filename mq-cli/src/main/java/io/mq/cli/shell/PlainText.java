@@ -1,12 +1,13 @@
 package io.mq.cli.shell;
-import java.util.HexFormat;
 
-import java.util.Arrays;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Makes others' text harmless for a terminal: whatever would move the cursor, reorder a line or hide in it is spelled

@@ -1,7 +1,7 @@
 package io.mq.cli.shell;
 
-import java.util.ArrayList;
 import com.google.gson.JsonArray;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -20,9 +20,13 @@ public final class Report {
 
     /** A line for each of these members that the object has; for all of them where none is named. */
     public Report fields(Json object, String... names) {
-        List<String> shown = (names.length == 0 ? object.names().stream() : Stream.of(names)).filter(object::has).toList();
+        List<String> shown = (names.length == 0 ? object.names().stream() : Stream.of(names))
+                .filter(object::has)
+                .toList();
         int width = shown.stream().mapToInt(String::length).max().orElse(0);
-        return lines(shown.stream().map(name -> name + " ".repeat(width - name.length()) + GAP + cell(object, name)).toList());
+        return lines(shown.stream()
+                .map(name -> name + " ".repeat(width - name.length()) + GAP + cell(object, name))
+                .toList());
     }
 
     /** A row for each object, and nothing where there is none. */
@@ -30,7 +34,8 @@ public final class Report {
         if (rows.isEmpty()) {
             return this;
         }
-        List<StringBuilder> lines = Stream.generate(StringBuilder::new).limit(rows.size() + 1L).toList();
+        List<StringBuilder> lines =
+                Stream.generate(StringBuilder::new).limit(rows.size() + 1L).toList();
         for (String column : columns) {
             List<String> cells = new ArrayList<>();
             cells.add(column.replaceAll("(?=[A-Z])", "_").toUpperCase(Locale.ROOT));
@@ -40,7 +45,9 @@ public final class Report {
             for (int at = 0; at < cells.size(); at++) {
                 String cell = cells.get(at);
                 String padding = " ".repeat(width - cell.length());
-                lines.get(at).append(isNumeric ? padding + cell : cell + padding).append(GAP);
+                lines.get(at)
+                        .append(isNumeric ? padding + cell : cell + padding)
+                        .append(GAP);
             }
         }
         return lines(lines.stream().map(line -> line.toString().stripTrailing()).toList());

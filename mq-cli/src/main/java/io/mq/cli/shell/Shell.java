@@ -1,15 +1,16 @@
 package io.mq.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.util.Map;
-import java.util.Optional;
-import java.nio.file.Path;
 import java.io.PrintStream;
 import java.nio.channels.ReadableByteChannel;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The surroundings of one command.
@@ -84,6 +85,8 @@ public record Shell(
     /** Empty where nobody can be asked. */
     public Optional<String> askSecret(String prompt) {
         Console terminal = isInteractive() ? System.console() : null;
-        return Optional.ofNullable(terminal).map(it -> it.readPassword("%s: ", prompt)).map(String::new);
+        return Optional.ofNullable(terminal)
+                .map(it -> it.readPassword("%s: ", prompt))
+                .map(String::new);
     }
 }

@@ -16,12 +16,16 @@ public final class Spelling {
         return words.stream()
                 .min(Comparator.comparingInt(word -> slips(bare(typed), bare(word))))
                 .filter(word -> slips(bare(typed), bare(word)) <= slipsMax)
-                .or(() -> words.stream().filter(word -> bare(typed).length() > 2 && bare(word).contains(bare(typed))).findFirst());
+                .or(() -> words.stream()
+                        .filter(word -> bare(typed).length() > 2 && bare(word).contains(bare(typed)))
+                        .findFirst());
     }
 
     /** For the end of a message: names the nearest word, or else says {@code otherwise}. */
     public static String advice(String typed, Collection<String> words, String otherwise) {
-        return nearest(typed, words).map(word -> "the nearest is '" + word + "'").orElse(otherwise);
+        return nearest(typed, words)
+                .map(word -> "the nearest is '" + word + "'")
+                .orElse(otherwise);
     }
 
     private static String bare(String word) {
@@ -42,7 +46,10 @@ public final class Spelling {
                 }
                 int wrong = typed.charAt(t - 1) == word.charAt(w - 1) ? 0 : 1;
                 slips[t][w] = Math.min(slips[t - 1][w - 1] + wrong, Math.min(slips[t - 1][w], slips[t][w - 1]) + 1);
-                if (t > 1 && w > 1 && typed.charAt(t - 1) == word.charAt(w - 2) && typed.charAt(t - 2) == word.charAt(w - 1)) {
+                if (t > 1
+                        && w > 1
+                        && typed.charAt(t - 1) == word.charAt(w - 2)
+                        && typed.charAt(t - 2) == word.charAt(w - 1)) {
                     slips[t][w] = Math.min(slips[t][w], slips[t - 2][w - 2] + 1);
                 }
             }

@@ -1,11 +1,11 @@
 package io.mq.cli.shell;
 
+import java.io.IOException;
 import java.nio.channels.Channel;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Ctrl-C, SIGTERM or a closed terminal, as a command sees them. Safe for use by any thread. */

@@ -1,14 +1,14 @@
 package io.mq.cli.shell;
 
 import java.math.BigDecimal;
-import java.time.temporal.ChronoUnit;
-import java.time.format.DateTimeParseException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
-import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
 
 /** Sizes, time spans and times as people write them. What cannot be read is an {@link IllegalArgumentException}. */

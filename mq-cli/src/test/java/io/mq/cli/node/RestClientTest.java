@@ -1,30 +1,30 @@
 package io.mq.cli.node;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.Base64;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.net.ServerSocket;
-import java.net.Socket;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.mq.cli.TestShell;
-import java.net.URI;
-import java.io.UncheckedIOException;
-import io.mq.cli.WithRecordingNode;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.mq.cli.TestShell;
+import io.mq.cli.WithRecordingNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** TLS, sign-in and paging of the commands that ask a node. */
 class RestClientTest extends WithRecordingNode {
@@ -65,7 +65,8 @@ class RestClientTest extends WithRecordingNode {
     void userSignsInOverTls() {
         describe(secureUrl, "--ca ca.pem --user=zoë --password-file password").ok();
 
-        assertThat(signedIn).containsExactly("Basic " + Base64.getEncoder().encodeToString("zoë:naïve pass ".getBytes(UTF_8)));
+        assertThat(signedIn)
+                .containsExactly("Basic " + Base64.getEncoder().encodeToString("zoë:naïve pass ".getBytes(UTF_8)));
     }
 
     @Test
@@ -83,20 +84,31 @@ class RestClientTest extends WithRecordingNode {
 
     @Test
     void nodeWithTheCertificateOfAnotherNameIsToldNothing() {
-        assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem").failed(1)).contains("no TLS");
+        assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem")
+                        .failed(1))
+                .contains("no TLS");
         assertThat(asked).isEmpty();
     }
 
     /** Asks the test's own server by an address that need not be this machine's. */
     @Test
     void secretsAreNotSentToOtherMachinesInPlainText() {
-        assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token").failed(2)).contains("not sent in plain text");
+        assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token")
+                        .failed(2))
+                .contains("not sent in plain text");
         assertThat(asked).isEmpty();
     }
 
     @ParameterizedTest
-    @CsvSource({"http://localhost:8080, true", "http://127.0.0.1, true", "http://[::1]:8080, true", "https://mq.example.com, true",
-        "http://mq.example.com:8080, false", "http://127.0.0.1.example.com, false", "http://localhost.example.com, false"})
+    @CsvSource({
+        "http://localhost:8080, true",
+        "http://127.0.0.1, true",
+        "http://[::1]:8080, true",
+        "https://mq.example.com, true",
+        "http://mq.example.com:8080, false",
+        "http://127.0.0.1.example.com, false",
+        "http://localhost.example.com, false"
+    })
     void onlyTlsAndThisMachineArePrivate(URI address, boolean isPrivate) {
         assertThat(Target.isPrivate(address)).isEqualTo(isPrivate);
     }
@@ -115,7 +127,12 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @ParameterizedTest
-    @CsvSource({"--token-file two-lines, has no token", "--ca token, expected PEM", "--user=zoë --token-file token, give one", "--user zoë:secret, has a colon"})
+    @CsvSource({
+        "--token-file two-lines, has no token",
+        "--ca token, expected PEM",
+        "--user=zoë --token-file token, give one",
+        "--user zoë:secret, has a colon"
+    })
     void wrongSignInIsRefusedWithoutItsSecret(String options, String reason) {
         assertThat(describe(secureUrl, options).failed(2)).contains(reason).doesNotContain("secret");
         assertThat(asked).isEmpty();
@@ -123,7 +140,9 @@ class RestClientTest extends WithRecordingNode {
 
     @Test
     void listHasAllPages() {
-        answers = request -> request.endsWith("pageToken=a%2B") ? "{\"topics\": [{\"name\": \"b\"}]}" : "{\"topics\": [{\"name\": \"a\"}], \"nextPageToken\": \"a+\"}";
+        answers = request -> request.endsWith("pageToken=a%2B")
+                ? "{\"topics\": [{\"name\": \"b\"}]}"
+                : "{\"topics\": [{\"name\": \"a\"}], \"nextPageToken\": \"a+\"}";
 
         assertThat(mq.run("topic list --names").ok()).isEqualTo("a\nb\n");
     }
@@ -133,7 +152,9 @@ class RestClientTest extends WithRecordingNode {
         try (ServerSocket grpc = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> answer = CompletableFuture.runAsync(() -> answerWithBinary(grpc));
 
-            assertThat(describe("127.0.0.1:" + grpc.getLocalPort(), "").failed(1)).contains("gives no HTTP answer").hasLineCount(1);
+            assertThat(describe("127.0.0.1:" + grpc.getLocalPort(), "").failed(1))
+                    .contains("gives no HTTP answer")
+                    .hasLineCount(1);
             answer.join();
         }
     }

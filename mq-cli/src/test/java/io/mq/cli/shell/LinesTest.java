@@ -1,36 +1,45 @@
 package io.mq.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.ByteArrayInputStream;
-import java.nio.channels.Channels;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 class LinesTest {
 
     private final Stop stop = new Stop();
 
     private List<String> read(InputStream in) {
-        return Stream.generate(new Lines(Channels.newChannel(in), "the input", stop)::next).takeWhile(Objects::nonNull).map(line -> new String(line, UTF_8)).toList();
+        return Stream.generate(new Lines(Channels.newChannel(in), "the input", stop)::next)
+                .takeWhile(Objects::nonNull)
+                .map(line -> new String(line, UTF_8))
+                .toList();
     }
 
     @Test
     void linesOfAnyLengthComeWithoutWhatWindowsAdds() {
-        List<String> lines = new Random(7).ints(300, 0, 18).mapToObj(bits -> "é".repeat(1 << bits) + bits).toList();
+        List<String> lines = new Random(7)
+                .ints(300, 0, 18)
+                .mapToObj(bits -> "é".repeat(1 << bits) + bits)
+                .toList();
 
-        assertThat(read(new ByteArrayInputStream(("\ufeff" + String.join("\r\n", lines)).getBytes(UTF_8)))).isEqualTo(lines);
+        assertThat(read(new ByteArrayInputStream(("\ufeff" + String.join("\r\n", lines)).getBytes(UTF_8))))
+                .isEqualTo(lines);
     }
 
     @Test
     void utf16IsRefusedWithItsCure() {
-        assertThatThrownBy(() -> read(new ByteArrayInputStream("a\n".getBytes(StandardCharsets.UTF_16)))).hasMessageContaining("iconv");
+        assertThatThrownBy(() -> read(new ByteArrayInputStream("a\n".getBytes(StandardCharsets.UTF_16))))
+                .hasMessageContaining("iconv");
     }
 
     @Test
@@ -43,6 +52,7 @@ class LinesTest {
             }
         };
 
-        assertThatThrownBy(new Lines(Channels.newChannel(dying), "the input", stop)::next).hasMessage("stopped");
+        assertThatThrownBy(new Lines(Channels.newChannel(dying), "the input", stop)::next)
+                .hasMessage("stopped");
     }
 }

@@ -1,16 +1,19 @@
 package io.mq.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 class PlainTextTest {
 
     @Test
     void jsonOfEveryCharacterIsHarmlessAndMeansTheSame() {
-        String all = IntStream.rangeClosed(0, Character.MAX_CODE_POINT).mapToObj(Character::toString).collect(Collectors.joining());
+        String all = IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
 
         String printed = PlainText.lines(Json.of("text", all).toString());
 

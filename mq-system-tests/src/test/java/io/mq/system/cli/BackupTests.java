@@ -1,19 +1,20 @@
 package io.mq.system.cli;
 
-import java.util.Arrays;
-import java.nio.file.Files;
-import java.util.zip.GZIPOutputStream;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import io.mq.cli.shell.Json;
-import java.util.List;
-import java.io.OutputStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.shell.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 abstract class BackupTests extends WithNode {
 
@@ -22,7 +23,11 @@ abstract class BackupTests extends WithNode {
     }
 
     private List<String> contents() {
-        return IntStream.range(0, 3).mapToObj(partition -> run("consume NAME -e --json -p " + partition).ok().replaceAll("\"offset\":\\d+,\"timestamp\":\"[^\"]+\"", "")).toList();
+        return IntStream.range(0, 3)
+                .mapToObj(partition -> run("consume NAME -e --json -p " + partition)
+                        .ok()
+                        .replaceAll("\"offset\":\\d+,\"timestamp\":\"[^\"]+\"", ""))
+                .toList();
     }
 
     @Test
@@ -80,7 +85,8 @@ abstract class BackupTests extends WithNode {
         // The last eight bytes of gzip are its checksum and size.
         changed[whole.length - 8] ^= 1;
 
-        for (byte[] damaged : List.of(changed, Arrays.copyOf(whole, whole.length / 2), Arrays.copyOf(whole, whole.length - 1), new byte[0])) {
+        for (byte[] damaged : List.of(
+                changed, Arrays.copyOf(whole, whole.length / 2), Arrays.copyOf(whole, whole.length - 1), new byte[0])) {
             Files.write(file("file"), damaged);
 
             assertThat(run("backup restore file NAME-copy").failed(1)).contains("cannot be read");

@@ -1,24 +1,24 @@
 package io.mq.system.cli;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.TestShell;
 import io.mq.cli.shell.PrivateFiles;
+import io.mq.system.process.Login;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.mq.cli.TestShell;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
+import java.io.IOException;
 import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mq.system.process.Login;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The command line on one real node, which encrypts, and serves with TLS and sign-in as well as without. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -52,35 +52,49 @@ class CommandLineIT {
         Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);
 
         assertThat(examples.run(Path.of("../docs/reference/cli.md"))).isGreaterThan(70);
-        assertThat(examples.run(Path.of("../docs/how-to/use-the-command-line.md"))).isGreaterThan(20);
+        assertThat(examples.run(Path.of("../docs/how-to/use-the-command-line.md")))
+                .isGreaterThan(20);
     }
 
     @Nested
     class Messages extends MessageTests {
-        Messages() { super(plainUrl); }
+        Messages() {
+            super(plainUrl);
+        }
     }
 
     @Nested
     class Backup extends BackupTests {
-        Backup() { super(plainUrl); }
+        Backup() {
+            super(plainUrl);
+        }
     }
 
     @Nested
     class Processes extends ProcessTests {
-        Processes() { super(plainUrl); }
+        Processes() {
+            super(plainUrl);
+        }
     }
 
     @Nested
     class SignedIn extends WithNode {
-        SignedIn() { super(plainUrl.replace("http:", "https:")); }
+        SignedIn() {
+            super(plainUrl.replace("http:", "https:"));
+        }
 
         @Test
         void contextSignsInOverTlsForRestAndGrpc() throws IOException {
-            String trust = " --server %s --ca '%s'".formatted(url, administrator.authorities().orElseThrow());
+            String trust = " --server %s --ca '%s'"
+                    .formatted(url, administrator.authorities().orElseThrow());
             mq = mq.with("MQ_SERVER", "");
-            run("context add admin --use --user admin --password-file '" + administrator.secret().orElseThrow() + "'" + trust).ok();
+            run("context add admin --use --user admin --password-file '"
+                            + administrator.secret().orElseThrow() + "'" + trust)
+                    .ok();
             topicWith("by password\n");
-            Files.writeString(file("token"), json("access create-token job --only 'publish topic:NAME'").text("secret"));
+            Files.writeString(
+                    file("token"),
+                    json("access create-token job --only 'publish topic:NAME'").text("secret"));
             run("context add job --token-file token" + trust).ok();
 
             run("publish NAME --context job", "by token\n").ok();

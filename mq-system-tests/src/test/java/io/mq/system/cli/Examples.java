@@ -1,19 +1,19 @@
 package io.mq.system.cli;
 
-import java.nio.file.Files;
-import java.util.HashMap;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.TestShell;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.mq.cli.TestShell;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Runs the lines of a page that begin with {@code $}. Each has to succeed, and to print what stands below it, if
@@ -39,7 +39,9 @@ final class Examples {
 
     /** @return how many there were */
     int run(Path page) throws IOException {
-        List<MatchResult> examples = EXAMPLE.matcher(Files.readString(page).replace("http://127.0.0.1:8080", url)).results().toList();
+        List<MatchResult> examples = EXAMPLE.matcher(Files.readString(page).replace("http://127.0.0.1:8080", url))
+                .results()
+                .toList();
         for (MatchResult example : examples) {
             String line = ID.matcher(example.group(1)).replaceAll(id -> ids.get(id.group()));
             if (line.matches("mq \\S+ list.*")) {
@@ -67,28 +69,40 @@ final class Examples {
         }
         // The reader's node is at the usual address, which is not announced.
         String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
-        assertThat(general(printed)).as(line).matches(Pattern.quote(general(shown)).replace("…", "\\E.+\\Q"));
+        assertThat(general(printed))
+                .as(line)
+                .matches(Pattern.quote(general(shown)).replace("…", "\\E.+\\Q"));
         Matcher real = ID.matcher(printed);
         ID.matcher(shown).results().filter(id -> real.find()).forEach(id -> ids.put(id.group(), real.group()));
     }
 
     private static String general(String text) {
-        return ID.matcher(text).replaceAll("ID").replaceAll("[\\d-]{10}T[\\d:.]+Z", "TIME").replaceAll("\\d+\\.\\d\\b", "RATE").replaceAll(" +", " ");
+        return ID.matcher(text)
+                .replaceAll("ID")
+                .replaceAll("[\\d-]{10}T[\\d:.]+Z", "TIME")
+                .replaceAll("\\d+\\.\\d\\b", "RATE")
+                .replaceAll(" +", " ");
     }
 
     private TestShell.Result stage(String command, byte[] input) throws IOException {
         Matcher ours = REDIRECTED.matcher(command);
         if (!ours.matches()) {
-            Process process = new ProcessBuilder("sh", "-c", command).directory(mq.home().toFile()).start();
+            Process process = new ProcessBuilder("sh", "-c", command)
+                    .directory(mq.home().toFile())
+                    .start();
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input);
             }
             byte[] output = process.getInputStream().readAllBytes();
             return new TestShell.Result(process.onExit().join().exitValue(), output, "");
         }
-        TestShell.Result result = mq.run(ours.group(1), "<".equals(ours.group(2)) ? Files.readAllBytes(mq.home().resolve(ours.group(3))) : input);
+        TestShell.Result result = mq.run(
+                ours.group(1),
+                "<".equals(ours.group(2)) ? Files.readAllBytes(mq.home().resolve(ours.group(3))) : input);
         if (">".equals(ours.group(2))) {
-            assertThat(Files.write(mq.home().resolve(ours.group(3)), result.bytes())).as(command).isNotEmptyFile();
+            assertThat(Files.write(mq.home().resolve(ours.group(3)), result.bytes()))
+                    .as(command)
+                    .isNotEmptyFile();
         }
         return result;
     }

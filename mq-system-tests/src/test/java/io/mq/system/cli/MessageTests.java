@@ -1,22 +1,24 @@
 package io.mq.system.cli;
 
-import java.nio.file.Files;
-import java.io.IOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.TestShell;
 import io.mq.cli.shell.Json;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import io.mq.cli.TestShell;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Publishing, consuming and {@code --exec}. */
 abstract class MessageTests extends WithNode {
 
-    private static final String HOSTILE = "\033[2J\033]0;title\007\u009b1m\r\b\u202e\u200f<script>=SUM(A1)$(touch owned)";
+    private static final String HOSTILE =
+            "\033[2J\033]0;title\007\u009b1m\r\b\u202e\u200f<script>=SUM(A1)$(touch owned)";
 
     MessageTests(String url) {
         super(url);
@@ -52,12 +54,24 @@ abstract class MessageTests extends WithNode {
     void hostileTextStaysTextOnATerminalAndUnchangedInAPipe() {
         String payload = HOSTILE + "x".repeat(5_000_000);
         run("topic create NAME").ok();
-        run("publish NAME --json", Json.of("key", HOSTILE).with("payload", payload).with("headers", Map.of(HOSTILE, HOSTILE)) + "\n").ok();
-        run("consume NAME -g NAME -n 1 --exec 'printf %s \"$MQ_KEY\" > key; exit 65'").ok();
+        run(
+                        "publish NAME --json",
+                        Json.of("key", HOSTILE).with("payload", payload).with("headers", Map.of(HOSTILE, HOSTILE))
+                                + "\n")
+                .ok();
+        run("consume NAME -g NAME -n 1 --exec 'printf %s \"$MQ_KEY\" > key; exit 65'")
+                .ok();
         patiently().until(() -> !run("dlq export NAME").ok().isEmpty());
 
-        for (String command : List.of("consume NAME -e -f '%k %h %s'", "tail NAME -e", "message get NAME 0", "message search NAME", "dlq list NAME", "topic create '" + HOSTILE + "'")) {
-            TestShell.Result result = new TestShell(mq.home(), mq.environment(), "1").run(command.replace("NAME", name));
+        for (String command : List.of(
+                "consume NAME -e -f '%k %h %s'",
+                "tail NAME -e",
+                "message get NAME 0",
+                "message search NAME",
+                "dlq list NAME",
+                "topic create '" + HOSTILE + "'")) {
+            TestShell.Result result =
+                    new TestShell(mq.home(), mq.environment(), "1").run(command.replace("NAME", name));
             assertPlain(result.output() + result.errors());
             assertThat(result.bytes().length).isLessThan(100_000);
         }
@@ -79,7 +93,8 @@ abstract class MessageTests extends WithNode {
         Files.writeString(file("lines"), lines);
         run("topic create NAME").ok();
 
-        assertThat(run("publish NAME --json -f lines").failed(1)).contains("line 3", "'payload'", "nothing was published");
+        assertThat(run("publish NAME --json -f lines").failed(1))
+                .contains("line 3", "'payload'", "nothing was published");
         assertThat(run("publish NAME --json", lines).failed(1)).contains("line 3", "all up to line 1 is published");
         assertThat(run("consume NAME -e").ok()).isEqualTo("{\"id\":1.50}\n");
     }
@@ -88,7 +103,9 @@ abstract class MessageTests extends WithNode {
     void refusedLineIsNamedAndTheOthersAreCounted() {
         run("topic create NAME --message-bytes-max 100").ok();
 
-        assertThat(run("publish NAME", "a\nb\n" + "c".repeat(200) + "\n").failed(1)).contains("line 3: ").containsAnyOf("published: 2, not published: 1, unknown: 0", "all up to line 2");
+        assertThat(run("publish NAME", "a\nb\n" + "c".repeat(200) + "\n").failed(1))
+                .contains("line 3: ")
+                .containsAnyOf("published: 2, not published: 1, unknown: 0", "all up to line 2");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
     }
 
@@ -112,7 +129,8 @@ abstract class MessageTests extends WithNode {
         String first = run(consume + "--count 3").ok();
 
         assertThat(first).isEqualTo(numbers(3));
-        assertThat((first + run(consume + "--exit").ok()).lines().sorted()).isEqualTo(numbers(2000).lines().sorted().toList());
+        assertThat((first + run(consume + "--exit").ok()).lines().sorted())
+                .isEqualTo(numbers(2000).lines().sorted().toList());
         assertThat(run(consume + "--timeout 100ms").ok()).isEmpty();
     }
 
@@ -127,7 +145,9 @@ abstract class MessageTests extends WithNode {
 
         assertThat(run("consume NAME -e").ok()).isEqualTo("wanted\nother\n");
         assertThat(run("consume NAME -e -g NAME").ok()).isEqualTo("wanted\n");
-        assertThat(List.of("-g NAME", "--from latest", "--from 99", "--from 2200-01-01T00:00Z", "-p 1")).allSatisfy(where -> assertThat(run("consume NAME -e " + where).ok()).isEmpty());
+        assertThat(List.of("-g NAME", "--from latest", "--from 99", "--from 2200-01-01T00:00Z", "-p 1"))
+                .allSatisfy(where ->
+                        assertThat(run("consume NAME -e " + where).ok()).isEmpty());
     }
 
     @Test
@@ -136,13 +156,18 @@ abstract class MessageTests extends WithNode {
         run("publish NAME -H trace-id=t", "0\n65\n3\n").ok();
         run("group create NAME --max-attempts 2 --backoff 100ms").ok();
 
-        run("consume NAME -g NAME -e --concurrency 2 --exec 'echo $MQ_OFFSET$MQ_HEADER_TRACE_ID$MQ_ATTEMPT >> runs;" + " exit $(cat)'").ok();
+        run("consume NAME -g NAME -e --concurrency 2 --exec 'echo $MQ_OFFSET$MQ_HEADER_TRACE_ID$MQ_ATTEMPT >> runs;"
+                        + " exit $(cat)'")
+                .ok();
 
         assertThat(file("runs")).content().hasLineCount(4).contains("0t1", "1t1", "2t1", "2t2");
-        patiently().untilAsserted(() -> assertThat(json("dlq list NAME").objects("messages")).extracting(dead -> dead.text("cause") + ", " + dead.text("reason"))
-                .containsExactlyInAnyOrder("rejected, exit status 65", "attempts_exhausted, exit status 3"));
+        patiently()
+                .untilAsserted(() -> assertThat(json("dlq list NAME").objects("messages"))
+                        .extracting(dead -> dead.text("cause") + ", " + dead.text("reason"))
+                        .containsExactlyInAnyOrder("rejected, exit status 65", "attempts_exhausted, exit status 3"));
         assertThat(json("dlq discard NAME -m 0:1").number("changed")).isOne();
-        assertThat(json("dlq redrive NAME --reason 'exit status 3'").number("redriven")).isOne();
+        assertThat(json("dlq redrive NAME --reason 'exit status 3'").number("redriven"))
+                .isOne();
         assertThat(run("dlq discard NAME -m 0:2").failed(1)).contains("nothing was discarded");
     }
 
@@ -150,7 +175,8 @@ abstract class MessageTests extends WithNode {
     void mistypedCommandCostsNoAttempt() {
         topicWith("a\n");
 
-        assertThat(run("consume NAME -g NAME --exec './missing 2>/dev/null'").failed(1)).contains("cannot be run");
+        assertThat(run("consume NAME -g NAME --exec './missing 2>/dev/null'").failed(1))
+                .contains("cannot be run");
         assertThat(json("consume NAME -g NAME -n 1").number("attempt")).isOne();
     }
 

@@ -1,23 +1,25 @@
 package io.mq.system.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.TestShell;
+import io.mq.system.process.ServerOptions;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import io.mq.system.process.ServerOptions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import io.mq.cli.TestShell;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** What only a process shows: pipes that break, signals, a terminal, a shell that completes. */
 abstract class ProcessTests extends WithNode {
 
-    private static final Path JAR = Path.of("../mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
+    private static final Path JAR =
+            Path.of("../mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     private final List<ProcessHandle> started = new ArrayList<>();
@@ -43,9 +45,12 @@ abstract class ProcessTests extends WithNode {
     }
 
     private Process bash(String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("bash", "-o", "pipefail", "-c", script.replace("NAME", name)).directory(mq.home().toFile()).redirectError(file("errors").toFile());
+        ProcessBuilder builder = new ProcessBuilder("bash", "-o", "pipefail", "-c", script.replace("NAME", name))
+                .directory(mq.home().toFile())
+                .redirectError(file("errors").toFile());
         builder.environment().clear();
-        builder.environment().putAll(mq.with("PATH", mq.home() + ":" + System.getenv("PATH")).environment());
+        builder.environment()
+                .putAll(mq.with("PATH", mq.home() + ":" + System.getenv("PATH")).environment());
         Process process = builder.start();
         started.add(process.toHandle());
         return process;
@@ -58,7 +63,12 @@ abstract class ProcessTests extends WithNode {
     }
 
     private static void signal(String signal, Process process) throws IOException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().onExit().join().exitValue()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
+                        .start()
+                        .onExit()
+                        .join()
+                        .exitValue())
+                .isZero();
     }
 
     private static void type(Process process, String text) throws IOException {
@@ -146,8 +156,10 @@ abstract class ProcessTests extends WithNode {
         run("topic create NAME-whole").ok();
         Files.writeString(file("mq.bash"), run("completion bash").ok());
 
-        ends(bash(". mq.bash; COMP_LINE=\"mq tail --server=$MQ_SERVER NAME\"; COMP_POINT=${#COMP_LINE};"
-                + " _mq; echo \"${COMPREPLY[@]}\" > out"), 0);
+        ends(
+                bash(". mq.bash; COMP_LINE=\"mq tail --server=$MQ_SERVER NAME\"; COMP_POINT=${#COMP_LINE};"
+                        + " _mq; echo \"${COMPREPLY[@]}\" > out"),
+                0);
 
         assertThat(file("out")).hasContent(name + "-whole");
     }
@@ -158,14 +170,20 @@ abstract class ProcessTests extends WithNode {
 
         ends(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
 
-        assertThat(file("classes")).content().contains("RestClient source: shared objects file").doesNotContain("io.grpc.", "GroupCommand$");
+        assertThat(file("classes"))
+                .content()
+                .contains("RestClient source: shared objects file")
+                .doesNotContain("io.grpc.", "GroupCommand$");
     }
 
     @Test
     void jarOfTheServerHasTheSameCommands() throws IOException {
         run("topic create NAME").ok();
 
-        ends(bash("'%s' -jar '%s' topic list --names > out".formatted(JAVA, ServerOptions.in(mq.home()).jar())), 0);
+        ends(
+                bash("'%s' -jar '%s' topic list --names > out"
+                        .formatted(JAVA, ServerOptions.in(mq.home()).jar())),
+                0);
 
         assertThat(file("out")).content().contains(name);
     }

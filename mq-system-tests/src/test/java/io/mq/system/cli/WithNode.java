@@ -1,20 +1,16 @@
 package io.mq.system.cli;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.stream.IntStream;
+import io.mq.cli.TestShell;
 import io.mq.cli.shell.Json;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import io.mq.cli.TestShell;
-
-import io.mq.system.process.AtExit;
-import io.mq.system.process.Login;
-import java.util.HexFormat;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What each test of the command line has: the node of {@link CommandLineIT}, a home, and a name for topic and group. */
 abstract class WithNode {
@@ -30,7 +26,8 @@ abstract class WithNode {
     @BeforeEach
     void enter(@TempDir Path home, TestInfo test) {
         mq = TestShell.in(home, url);
-        name = test.getTestMethod().orElseThrow().getName() + Integer.toHexString(test.getDisplayName().hashCode());
+        name = test.getTestMethod().orElseThrow().getName()
+                + Integer.toHexString(test.getDisplayName().hashCode());
     }
 
     /** @param line with {@code NAME} for this test's name */
@@ -60,6 +57,9 @@ abstract class WithNode {
     }
 
     static ConditionFactory patiently() {
-        return Awaitility.await().atMost(Duration.ofSeconds(90)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50));
+        return Awaitility.await()
+                .atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50));
     }
 }
