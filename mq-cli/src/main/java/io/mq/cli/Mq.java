@@ -81,6 +81,8 @@ public final class Mq {
             flushWhatIsLeft(shell);
             if (!e.getMessage().isEmpty()) {
                 shell.note("mq: " + e.getMessage());
+            } else if (shell.stop().isRequested()) {
+                shell.note("mq: stopped");
             }
             return e.status();
         }
