@@ -34,7 +34,7 @@ abstract class BackupTests extends WithNode {
     void deletedTopicComesBackWithMessagesPartitionsAndSettings() {
         run("topic create NAME -p 3 --retention 3d").ok();
         run("publish NAME -K: -H a=b", numbers(3000).replace("\n", ":text\n")).ok();
-        run("publish NAME /wAK --encoding base64 -k gA==").ok();
+        run("publish NAME --encoding base64 -k gA== " + "/wAK".repeat(1000)).ok();
         Json config = json("topic alter NAME --message-bytes-max 2").object("config");
         List<String> before = contents();
 
@@ -99,7 +99,7 @@ abstract class BackupTests extends WithNode {
         Json message = Json.of("timestamp", Instant.EPOCH).with("payload", "small");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
             out.write(("{\"mqBackup\": 1, \"partitions\": 1}\n" + message + "\n").getBytes(UTF_8));
-            out.write((message.with("payload", "x".repeat((8 << 20) + 1)) + "\n").getBytes(UTF_8));
+            out.write((message.with("payload", "x".repeat(9 << 20)) + "\n").getBytes(UTF_8));
         }
 
         assertThat(run("backup restore file NAME").failed(1)).contains("line 3", "was deleted again");

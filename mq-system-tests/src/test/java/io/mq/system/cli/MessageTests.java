@@ -103,7 +103,7 @@ abstract class MessageTests extends WithNode {
     void refusedLineIsNamedAndTheOthersAreCounted() {
         run("topic create NAME --message-bytes-max 100").ok();
 
-        assertThat(run("publish NAME", "a\nb\n" + "c".repeat(200) + "\n").failed(1))
+        assertThat(run("publish NAME", "a\nb\n" + "c".repeat(2000) + "\n").failed(1))
                 .contains("line 3: ")
                 .containsAnyOf("published: 2, not published: 1, unknown: 0", "all up to line 2");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
