@@ -21,11 +21,10 @@ import picocli.CommandLine.Parameters;
         name = "consume",
         aliases = {"sub", "subscribe"},
         description = "Print a topic's messages, or run a command for each.",
-        footer =
-                "The command of --exec reads the payload, or with --json the whole message, and has MQ_TOPIC, MQ_PARTITION,"
-                        + " MQ_OFFSET, MQ_TIMESTAMP, MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, its exit"
-                        + " status 0 acknowledges, 65 makes a dead letter, and others have the message come again."
-                        + " Elsewhere, the first failure ends mq.")
+        footer = "The command of --exec reads the payload, or with --json the whole message, and has"
+                + " MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP, MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>."
+                + " In a queue group, its exit status 0 acknowledges, 65 makes a dead letter, and others"
+                + " have the message come again. Elsewhere, the first failure ends mq.")
 public final class ConsumeCommand implements Runnable {
 
     /** Each takes a thread and a process. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What each test of the command line has: the node of {@link CommandLineIT}, a home, and a name for topic and group. */
+/** What each test has: the node of {@link CommandLineIT}, a home, and a name for topic and group. */
 abstract class WithNode {
 
     final String url;
