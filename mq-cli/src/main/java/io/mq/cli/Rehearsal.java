@@ -11,6 +11,7 @@ import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.Stop;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class Rehearsal {
     private Rehearsal() {}
 
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
-        InetSocketAddress anyPort = new InetSocketAddress("127.0.0.1", 0);
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         // It has no services, and so refuses each call once the connection is made.
         Server grpc = NettyServerBuilder.forAddress(anyPort).build().start();
         byte[] answer = Json.of("grpc", "127.0.0.1:" + grpc.getPort())

@@ -2,15 +2,18 @@ package io.mq.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The surroundings of one command.
@@ -34,7 +37,7 @@ public record Shell(
         // Java 17 cannot tell which single descriptors are terminals, so the launcher does.
         String terminals = System.getProperty("mq.terminals");
         if (terminals == null) {
-            terminals = System.console() == null ? "" : "012";
+            terminals = Stream.of("0", "1", "2").filter(Shell::isLinuxTerminal).collect(Collectors.joining());
         }
         return new Shell(
                 new FileInputStream(FileDescriptor.in).getChannel(),
@@ -44,6 +47,16 @@ public record Shell(
                 Path.of(""),
                 terminals,
                 new Stop());
+    }
+
+    private static boolean isLinuxTerminal(String descriptor) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/fd", descriptor))
+                    .toString()
+                    .matches("/dev/(pts/|tty).*");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     public boolean isOutputTerminal() {
@@ -84,8 +97,7 @@ public record Shell(
 
     /** Empty where nobody can be asked. */
     public Optional<String> askSecret(String prompt) {
-        Console terminal = isInteractive() ? System.console() : null;
-        return Optional.ofNullable(terminal)
+        return Optional.ofNullable(System.console())
                 .map(it -> it.readPassword("%s: ", prompt))
                 .map(String::new);
     }

@@ -45,7 +45,7 @@ class RestClientTest extends WithRecordingNode {
         Files.writeString(mq.home().resolve("password"), "naïve pass \n");
         Files.writeString(mq.home().resolve("token"), "mq_secret\n");
         Files.writeString(mq.home().resolve("two-lines"), "mq_secret\nX-Other: header\n");
-        secure = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         secure.setHttpsConfigurator(new HttpsConfigurator(certificate.server()));
         secure.createContext("/", this::answer);
         secure.start();
