@@ -30,6 +30,7 @@
     <module>mq-system-tests</module>
     <module>mq-bench-kafka</module>
     <module>mq-bench</module>
+    <module>mq-dist</module>
   </modules>
 
   <properties>

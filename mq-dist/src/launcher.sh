@@ -1,0 +1,226 @@
+# shellcheck shell=sh
+# The program mq: picks the jar for a command and becomes a virtual machine with the options that suit it.
+#
+# The mq of a checkout, of the archive and of the Debian package each set $home, read this file, replace what is
+# different for them in its first part, and call launch.
+
+# --- what differs between installations -------------------------------------------------------------------------------
+
+server_jar=${home:?}/mq-server.jar
+cli_jar=$home/mq-cli.jar
+bench_jar=$home/mq-bench.jar
+chaos_jar=$home/mq-chaos.jar
+kafka_lib=
+jvm_options=$home/server-config/jvm.options
+cache=${XDG_CACHE_HOME:-${HOME:-/dev/null}/.cache}/mq
+
+# The command line lists, completes and suggests these beside its own.
+commands=server,secure,inspect,bench,chaos
+
+# provide server|cli|bench|chaos WORD: sees to it that a program is there, with what it needs for its first word.
+provide() {
+    case "$1 ${2:-}" in
+    "bench peers" | "bench queues" | "bench micro")
+        die "packages leave out Kafka, NATS and JMH; run ./mq bench $2 in a checkout of the sources"
+        ;;
+    esac
+}
+
+# choose_node COMMAND ARGUMENT...: exports the settings of the node that server, secure and inspect mean by default.
+choose_node() {
+    :
+}
+
+# --- Java -------------------------------------------------------------------------------------------------------------
+
+die() {
+    printf 'mq: %s\n' "$1" >&2
+    exit 1
+}
+
+java_command() {
+    if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/$1" ]; then
+        echo "$JAVA_HOME/bin/$1"
+    else
+        command -v "$1" || true
+    fi
+}
+
+# Sets $java. It reads the version from a file, since asking Java would add to the time of every command.
+find_java() {
+    advice="install Java 17 or newer, or set JAVA_HOME to one"
+    java=$(java_command java)
+    [ -n "$java" ] || die "java is not there; $advice"
+    real_java=$(readlink -f "$java")
+    java_home=${real_java%/bin/java}
+    if grep -Eqs '^JAVA_VERSION="([1-9]|1[0-6])[^0-9]' "${java_home%/jre}/release"; then
+        die "$java is too old; $advice"
+    fi
+}
+
+# Sets $archive, the file from which the command line's classes load fastest. It fits one Java and one set of jars, and
+# is made in the background: a command never waits for it, and runs without it where nothing can be cached.
+find_class_archive() {
+    archive=
+    [ -d "$cache" ] || (umask 077 && mkdir -p "$cache") 2>/dev/null || return 0
+    # An archive is code, so root must not take one from the home of whoever called sudo.
+    # shellcheck disable=SC3067 # Every sh has -O.
+    [ -O "$cache" ] && [ -w "$cache" ] || return 0
+    key=$(echo "$real_java $cli_jar" | cksum)
+    archive=$cache/classes-${key%% *}.jsa
+    attempt=$archive.attempt
+
+    # Installing keeps a file's time of modification; only that of its status tells an upgrade.
+    if [ -n "$(find "$real_java" "$cli_jar" "${cli_jar%/*}/lib" -cnewer "$attempt" 2>/dev/null)" ]; then
+        rm -f "$archive" "$attempt"
+    fi
+    [ -f "$archive" ] && [ -f "$attempt" ] && return 0
+
+    # An attempt that has failed is repeated after an hour, and archives of former versions go after a month.
+    find "$attempt" -mmin +60 -delete 2>/dev/null || true
+    find "$cache" -name 'classes-*' -mtime +30 -delete 2>/dev/null || true
+    if (set -C && : >"$attempt") 2>/dev/null; then
+        (nohup nice "$java" -cp "$cli_jar" io.mq.cli.ClassArchive "$archive" </dev/null >/dev/null 2>&1 &)
+    fi
+    archive=
+}
+
+# --- commands ---------------------------------------------------------------------------------------------------------
+
+# server ARGUMENT...: becomes a node. MQ_JAVA_OPTS replaces the options of the virtual machine.
+server() {
+    # With one memory pool for each of its many threads, the C library would hold tens of megabytes that nobody uses.
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    if [ -z "${MQ_JAVA_OPTS:-}" ]; then
+        exec "$java" "@$jvm_options" -jar "$server_jar" "$@"
+    fi
+    # shellcheck disable=SC2086 # The options are several words.
+    exec "$java" $MQ_JAVA_OPTS -jar "$server_jar" "$@"
+}
+
+secure() {
+    exec "$java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$server_jar" secure "$@"
+}
+
+inspect() {
+    exec "$java" -Xmx256m -XX:+UseSerialGC -jar "$server_jar" inspect "$@"
+}
+
+# with_servers JAVA_ARGUMENT...: becomes a program that starts nodes of its own, as server does.
+with_servers() {
+    exec "$java" -Dmq.system.server-jar="$server_jar" -Dmq.system.server-jvm="${MQ_JAVA_OPTS:-@$jvm_options}" "$@"
+}
+
+bench() {
+    if [ -t 2 ]; then is_terminal=true; else is_terminal=false; fi
+    with_servers -Xms1g -Xmx1g -XX:+UseParallelGC -Dmq.bench.kafka-lib="$kafka_lib" \
+        -Dmq.bench.terminal="$is_terminal" -jar "$bench_jar" "$@"
+}
+
+chaos() {
+    with_servers -Xmx1g -jar "$chaos_jar" "$@"
+}
+
+cli() {
+    terminals=
+    for descriptor in 0 1 2; do
+        if [ -t "$descriptor" ]; then terminals=$terminals$descriptor; fi
+    done
+    # Without a locale, or with one that is not installed, Java would garble all arguments beyond ASCII.
+    case $(locale charmap 2>&1) in
+    *ANSI_X3.4-1968* | *"Cannot set"*) export LC_ALL=C.UTF-8 ;;
+    esac
+    find_class_archive
+    exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xms64m -Xshare:auto -Xlog:disable \
+        ${archive:+"-XX:SharedArchiveFile=$archive"} -Dmq.terminals="$terminals" -Dmq.launcher="$commands" \
+        -jar "$cli_jar" "$@"
+}
+
+# secure_dev DIR: makes certificates for the three nodes and an administrator, where they have none.
+secure_dev() {
+    mkdir -p "$1"
+    [ -d "$1/n1/security" ] || (secure --data-dir "$1/n1" --new-authority "$1/authority")
+    for i in 2 3; do
+        [ -d "$1/n$i/security" ] || (secure --data-dir "$1/n$i" --authority "$1/authority") >/dev/null
+    done
+    echo
+}
+
+# run_dev DIR: three nodes on this machine, until Ctrl-C stops them together.
+run_dev() {
+    seeds=127.0.0.1:7801,127.0.0.1:7811,127.0.0.1:7821
+    mkdir -p "$1"
+    if [ -d "$1/n1/security" ]; then http=https; else http=http; fi
+    nodes=
+    for i in 1 2 3; do
+        server --node-id "n$i" --data-dir "$1/n$i" \
+            --addr "127.0.0.1:5005$i" --http-addr "127.0.0.1:808$i" \
+            --cluster-addr "127.0.0.1:78$((i - 1))1" --cluster-seeds "$seeds" >"$1/n$i.log" 2>&1 &
+        nodes="$nodes $!"
+    done
+    # shellcheck disable=SC2086 # They are several.
+    trap 'kill $nodes 2>/dev/null' INT TERM
+    echo "Three nodes are starting; what they print is in $1/n1.log to n3.log."
+    for i in 1 2 3; do
+        while ! grep -qs " is ready after " "$1/n$i.log"; do
+            # shellcheck disable=SC2086
+            for node in $nodes; do
+                kill -0 "$node" 2>/dev/null || { kill $nodes 2>/dev/null; wait; tail -n 3 "$1"/n*.log >&2; exit 1; }
+            done
+            sleep 1
+        done
+        process=$(echo "$nodes" | cut -d ' ' -f $((i + 1)))
+        echo "  n$i  gRPC 127.0.0.1:5005$i  REST $http://127.0.0.1:808$i  process $process"
+    done
+    echo "Each takes every call. Ctrl-C stops all; kill -9 one and see the others go on."
+    # The first one ends with the signal, the second with the nodes.
+    wait || true
+    wait || true
+}
+
+cluster_dev() {
+    usage="mq cluster dev [--secure] [DIR] starts three nodes on this machine; DIR is data/cluster-dev by default"
+    directory=
+    is_secured=false
+    for word; do
+        case $word in
+        --secure) is_secured=true ;;
+        --help | -h) echo "$usage" && return ;;
+        -*) die "there is no option $word; $usage" ;;
+        *) directory=${directory:-$word} ;;
+        esac
+    done
+    prepare server
+    if $is_secured; then secure_dev "${directory:-data/cluster-dev}"; fi
+    run_dev "${directory:-data/cluster-dev}"
+}
+
+# In this order, because a checkout installs Java when it builds.
+prepare() {
+    provide "$@"
+    find_java
+}
+
+launch() {
+    command=${1:-}
+    if [ "$command" = cluster ] && [ "${2:-}" = dev ]; then
+        shift 2
+        cluster_dev "$@"
+        return
+    fi
+    case $command in
+    server | secure | inspect)
+        prepare server
+        choose_node "$@"
+        ;;
+    bench | chaos)
+        prepare "$@"
+        ;;
+    *)
+        prepare cli "$@"
+        cli "$@"
+        ;;
+    esac
+    shift
+    "$command" "$@"
+}

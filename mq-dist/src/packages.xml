@@ -1,0 +1,140 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Lays out what the other modules have built, and packs it into target/dist. Maven runs it, in mq-dist. -->
+<project default="all" xmlns:if="ant:if">
+  <property name="dist" location="../target/dist"/>
+  <property name="stage" location="target/stage"/>
+  <property name="programs" location="${stage}/programs"/>
+  <property name="manual" location="${stage}/manual"/>
+  <property name="completion" location="../mq-cli/src/main/resources/io/mq/cli/completion"/>
+  <property environment="env"/>
+  <available property="has.dpkg" file="dpkg-deb" filepath="${env.PATH}"/>
+
+  <target name="all" depends="archive, debian, client">
+    <checksum algorithm="SHA-256" format="MD5SUM" todir="${stage}/sums">
+      <fileset dir="${dist}"/>
+    </checksum>
+    <concat destfile="${dist}/SHA256SUMS">
+      <fileset dir="${stage}/sums"/>
+    </concat>
+    <delete dir="${stage}"/>
+  </target>
+
+  <target name="empty">
+    <delete dir="${stage}"/>
+    <delete dir="${dist}"/>
+    <mkdir dir="${dist}"/>
+  </target>
+
+  <!-- The jars' manifests name their libraries in lib/, which they share. -->
+  <target name="programs" depends="empty">
+    <copy todir="${programs}" file="../mq-server/target/mq-server.jar"/>
+    <copy todir="${programs}" file="../mq-cli/target/mq-cli.jar"/>
+    <copy todir="${programs}" file="../mq-bench/target/mq-bench.jar"/>
+    <copy tofile="${programs}/mq-chaos.jar" file="../mq-system-tests/target/mq-system-tests.jar"/>
+    <copy tofile="${programs}/lib/mq-system-tests-${project.version}.jar" file="${programs}/mq-chaos.jar"/>
+    <copy todir="${programs}/lib" flatten="true">
+      <file file="src/launcher.sh"/>
+      <restrict>
+        <path refid="maven.runtime.classpath"/>
+        <name regex="-\d[^/\\]*\.jar$"/>
+      </restrict>
+    </copy>
+    <copy todir="${programs}">
+      <fileset dir=".." includes="proto/*.proto server-config/jgroups/ server-config/monitoring/"/>
+    </copy>
+    <copy todir="${programs}/licenses">
+      <fileset dir="src/licenses"/>
+    </copy>
+    <copy tofile="${programs}/licenses/Apache-2.0.txt" file="../LICENSE"/>
+    <copy todir="${programs}/licenses/payara" flatten="true">
+      <fileset dir="target/payara"/>
+    </copy>
+  </target>
+
+  <target name="manual" depends="empty">
+    <copy todir="${manual}">
+      <fileset dir=".." includes="LICENSE README.md CHANGELOG.md SECURITY.md docs/"/>
+    </copy>
+  </target>
+
+  <target name="archive" depends="programs, manual">
+    <property name="top" value="mq-${project.version}"/>
+    <tar destfile="${dist}/${top}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset prefix="${top}/bin" file="src/archive/mq" filemode="755"/>
+      <tarfileset prefix="${top}" dir="${programs}"/>
+      <tarfileset prefix="${top}" dir="${manual}"/>
+      <tarfileset prefix="${top}/server-config" dir="../server-config" includes="jvm.options mq.properties mq.service"/>
+    </tar>
+  </target>
+
+  <target name="debian-files" depends="programs, manual" if="has.dpkg">
+    <property name="root" location="${stage}/debian"/>
+    <property name="share" location="${root}/usr/share"/>
+    <copy todir="${root}/usr/bin" file="src/debian/mq"/>
+    <copy todir="${share}/mq">
+      <fileset dir="${programs}"/>
+    </copy>
+    <copy todir="${share}/doc/mq">
+      <fileset dir="${manual}"/>
+      <file file="src/debian/copyright"/>
+    </copy>
+    <copy todir="${root}/etc/mq">
+      <fileset dir="../server-config" includes="jvm.options mq.properties"/>
+    </copy>
+    <copy todir="${root}/lib/systemd/system" file="../server-config/mq.service">
+      <filterchain>
+        <replaceregex pattern="^ExecStart=.*" replace="ExecStart=/usr/bin/mq server"/>
+      </filterchain>
+    </copy>
+    <copy tofile="${share}/bash-completion/completions/mq" file="${completion}/mq.bash"/>
+    <copy tofile="${share}/zsh/vendor-completions/_mq" file="${completion}/mq.zsh"/>
+    <copy tofile="${share}/fish/vendor_completions.d/mq.fish" file="${completion}/mq.fish"/>
+    <copy todir="${root}/DEBIAN">
+      <fileset dir="src/debian/DEBIAN"/>
+    </copy>
+  </target>
+
+  <target name="debian" depends="debian-files" if="has.dpkg">
+    <exec executable="sh" dir="${root}" failonerror="true">
+      <arg file="src/debian/pack"/>
+      <arg value="${project.version}"/>
+      <arg file="${dist}"/>
+    </exec>
+  </target>
+
+  <property name="repository" location="${stage}/client/mq-client-${project.version}-repository"/>
+
+  <!-- A module with its sources, where Maven looks for it. Generated code gets no Javadoc. -->
+  <macrodef name="artifact">
+    <attribute name="id"/>
+    <attribute name="module" default="@{id}"/>
+    <attribute name="sources" default="src/main/java"/>
+    <attribute name="javadoc" default="true"/>
+    <sequential>
+      <local name="base"/>
+      <property name="base" location="${repository}/io/mq/@{id}/${project.version}/@{id}-${project.version}"/>
+      <copy tofile="${base}.pom" file="../@{module}/pom.xml"/>
+      <copy tofile="${base}.jar" file="../@{module}/target/@{id}-${project.version}.jar"/>
+      <jar destfile="${base}-sources.jar" basedir="../@{module}/@{sources}"/>
+      <sequential if:true="@{javadoc}">
+        <javadoc sourcepath="../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.runtime.classpath"
+                 windowtitle="@{id} ${project.version}" encoding="UTF-8" locale="en" failonerror="true">
+          <arg line="-quiet -notimestamp -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
+        </javadoc>
+        <jar destfile="${base}-javadoc.jar" basedir="${stage}/@{id}"/>
+      </sequential>
+    </sequential>
+  </macrodef>
+
+  <target name="client" depends="empty">
+    <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../pom.xml"/>
+    <artifact id="mq-client"/>
+    <artifact id="mq-batch"/>
+    <artifact id="mq-proto" module="proto" sources="target/generated-sources/protobuf" javadoc="false"/>
+    <checksum algorithm="SHA-1" fileext=".sha1">
+      <fileset dir="${repository}"/>
+    </checksum>
+    <copy todir="${repository}" file="../LICENSE"/>
+    <zip destfile="${dist}/mq-client-${project.version}-repository.zip" basedir="${stage}/client"/>
+  </target>
+</project>

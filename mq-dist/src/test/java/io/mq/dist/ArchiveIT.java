@@ -1,0 +1,128 @@
+package io.mq.dist;
+
+import io.mq.dist.Shell.Job;
+import io.mq.system.process.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The archive, unpacked where a user might, and the Java client's repository against a node from it. */
+class ArchiveIT {
+    @TempDir
+    private static Path home;
+
+    private static Shell shell;
+    private static Path unpacked;
+    private static Job node;
+
+    @BeforeAll
+    static void unpackAndStart() throws IOException {
+        shell = new Shell(home);
+        unpacked = home.resolve("my programs/mq-" + Shell.VERSION);
+        int port = Ports.freeInARow(2);
+        shell.export("UNPACKED", unpacked);
+        shell.export("GRPC", "127.0.0.1:" + port);
+        shell.export("MQ_SERVER", "http://127.0.0.1:" + (port + 1));
+        shell.run("""
+                mkdir 'my programs'
+                tar -xzf "$DIST/mq-$VERSION.tar.gz" -C 'my programs'
+                ln -s "../my programs/mq-$VERSION/bin/mq" bin/mq
+                echo "mq.http-addr = ${MQ_SERVER#http://}" >>"$UNPACKED/server-config/mq.properties"
+                echo -XX:TieredStopAtLevel=1 >>"$UNPACKED/server-config/jvm.options"
+                """);
+        node = shell.start("exec mq server --addr $GRPC");
+        node.awaitGreeting();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @Test
+    void messagesGoInAndComeOutWithoutALocale() throws IOException {
+        shell.run("mq topic create orders; mq publish orders 'Grüße *'; echo second | mq publish orders");
+
+        assertThat(shell.run("mq consume orders --from earliest --count 2")).isEqualTo("Grüße *\nsecond\n");
+        assertThat(home.resolve("data/mq")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void benchAndChaosComeWithIt() throws IOException {
+        assertThat(shell.run("mq bench produce --server $GRPC --rate 100 --seconds 1 --warm-up 0")).contains("produce");
+        assertThat(shell.run("mq chaos --help")).contains("--rounds");
+        assertThat(shell.refusal("mq bench peers")).contains("in a checkout");
+    }
+
+    @Test
+    void secondCommandLoadsItsClassesFromTheArchiveThatTheFirstHasOrdered() throws IOException {
+        shell.run("XDG_CACHE_HOME= mq --version");
+        await().atMost(Shell.PATIENCE).until(() -> shell.attempt("ls .cache/mq/classes-*[0-9].jsa").status() == 0);
+
+        assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load mq --version"))
+                .contains("io.mq.cli.Mq source: shared objects file");
+    }
+
+    @Test
+    void mavenProjectRunsWithTheClientFromItsRepository() throws IOException {
+        shell.export("SHOP", Path.of("src/test/resources/shop").toAbsolutePath());
+        shell.export("MVN", System.getProperty("dist.maven"));
+        shell.export("DOWNLOADS", Path.of(System.getProperty("dist.downloads")).toUri());
+        shell.run("""
+                cp -R "$SHOP" shop; cd shop
+                "$JAVA_HOME/bin/jar" -xf "$DIST/mq-client-$VERSION-repository.zip"
+                MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" "$MVN" -B -Dmaven.repo.local="$HOME/m2" \\
+                    -Dmq="$VERSION" -Ddownloads="$DOWNLOADS" \\
+                    org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
+                """);
+
+        assertThat(shell.run("\"$JAVA_HOME/bin/java\" -cp 'shop/target/dependency/*' shop/Shop.java $GRPC")).isEqualTo("order 1\n");
+        assertThat(shell.run("""
+                for jar in shop/*-repository/io/mq/*/*/*-sources.jar shop/*-repository/io/mq/*/*/*-javadoc.jar; do
+                    "$JAVA_HOME/bin/jar" -tf "$jar"
+                done
+                """))
+                .contains("/MqClient.java", "/MqClient.html", "/Compression.java", "/Compression.html", "/PublishRequest.java");
+    }
+
+    @Test
+    void everyLibraryHasItsLicense() throws IOException {
+        Path licenses = unpacked.resolve("licenses");
+        List<String[]> rows = Files.readAllLines(licenses.resolve("README.md")).stream()
+                .filter(line -> line.matches("\\| .*`.*"))
+                .map(line -> line.split(" *\\| *"))
+                .toList();
+        String listed = rows.stream()
+                .flatMap(row -> Pattern.compile("`(.+?)`").matcher(row[2]).results())
+                .map(name -> name.group(1).replace("*", ".*"))
+                .collect(Collectors.joining("|"));
+        String jars = shell.run("""
+                "$JAVA_HOME/bin/jar" -xf "$UNPACKED/mq-server.jar" mq/mq.ear
+                { "$JAVA_HOME/bin/jar" -tf mq/mq.ear; ls "$UNPACKED/lib"; } | grep 'jar$'
+                """);
+
+        assertThat(jars.lines()).contains("lib/derby.jar").allMatch(jar -> jar.matches("(lib/)?(mq-.*|%s)(-\\d.*)?\\.jar".formatted(listed)),
+                "listed in mq-dist/src/licenses/README.md");
+        assertThat(rows).allSatisfy(row -> assertThat(licenses.resolve(row[3] + ".txt")).isNotEmptyFile());
+        assertThat(licenses.resolve("payara/3RD-PARTY-LICENSE.txt")).isNotEmptyFile();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void checksumsAreThoseOfThePackages() throws IOException {
+        assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS")).contains(".tar.gz: OK", ".zip: OK");
+    }
+}

@@ -1,0 +1,59 @@
+package io.mq.dist;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What the Debian package does to a machine when it comes and goes. */
+class DebianScriptsIT {
+    private Shell shell;
+    private Path root;
+    private DebianRoot debian;
+
+    @BeforeEach
+    void prepare(@TempDir Path home) throws IOException {
+        shell = new Shell(home);
+        root = home.resolve("root");
+        debian = DebianRoot.prepare(shell, root);
+        Files.createDirectories(root.resolve("run/systemd/system"));
+    }
+
+    @Test
+    void installingMakesTheUserAndItsDirectoryBeforeItStartsTheService() throws IOException {
+        assertThat(debian.script("postinst configure"))
+                .containsSubsequence("adduser --system", "chown mq:mq", " enable mq.service", "daemon-reload", "restart mq.service");
+        assertThat(Files.getPosixFilePermissions(root.resolve("var/lib/mq"))).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+    }
+
+    @Test
+    void nothingIsStartedWithoutSystemd() throws IOException {
+        Files.delete(root.resolve("run/systemd/system"));
+
+        assertThat(debian.script("postinst configure")).doesNotContain("systemctl", "restart");
+    }
+
+    @Test
+    void upgradeKeepsWhatTheAdministratorHasDecided() throws IOException {
+        shell.define("getent", "exit 0");
+        shell.define("dpkg-statoverride", "exit 0");
+        shell.define("deb-systemd-helper", "echo \"$@\" >&3; [ \"$2\" != was-enabled ]");
+
+        assertThat(debian.script("prerm upgrade 9")).isEmpty();
+        assertThat(debian.script("postinst configure 0.1")).doesNotContain("adduser", "chown", "enable mq.service");
+    }
+
+    @Test
+    void removingStopsTheServiceAndNotEvenPurgingDeletesMessages() throws IOException {
+        Path data = Files.createDirectories(root.resolve("var/lib/mq/data"));
+
+        assertThat(debian.script("prerm remove")).contains("stop mq.service");
+        assertThat(debian.script("postrm remove")).contains("daemon-reload");
+        assertThat(debian.script("postrm purge")).contains("purge mq.service", "are kept");
+        assertThat(data).exists();
+    }
+}

@@ -1,0 +1,113 @@
+package io.mq.dist;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The scripts, with a Java, a Maven and an apt-get that print how they were called. */
+class LauncherTest {
+    @TempDir
+    private Path home;
+
+    private Shell shell;
+
+    @BeforeEach
+    void layOutACheckoutAndADebianRoot() throws IOException {
+        shell = new Shell(home);
+        shell.export("CHECKOUT", Shell.CHECKOUT);
+        shell.export("JAVA_HOME", home);
+        shell.define("java", "printf '%s|' \"data=$MQ_DATA_DIR\" \"$@\"");
+        shell.define("javac", "echo javac 17.0.1");
+        shell.define("mvn", "echo Apache Maven 3.9.0 \"$@\"");
+        shell.run("""
+                sources=$CHECKOUT/mq-dist/src
+                mkdir -p mq-dist/src mq-cli/target usr/bin usr/share/mq/lib etc/mq var/lib/mq
+                cp "$CHECKOUT/mq" .
+                cp "$sources/launcher.sh" mq-dist/src
+                cp "$sources/launcher.sh" usr/share/mq/lib
+                cp "$sources/debian/mq" usr/bin
+                cp "$CHECKOUT/server-config/mq.properties" etc/mq
+                touch mq-cli/target/cache # With a file in its place, no class archive is made in the background.
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(quoteCharacter = '"', textBlock = """
+            server --data-dir 'a b', /mq-server.jar|--data-dir|a b|
+            secure --json,           /mq-server.jar|secure|--json|
+            inspect,                 /mq-server.jar|inspect|
+            bench unary,             /mq-bench.jar|unary|
+            chaos --rounds 1,        .jar|--rounds|1|
+            cluster drain dev,       /mq-cli.jar|cluster|drain|dev|
+            publish t '' '*',        /mq-cli.jar|publish|t||*|
+            'server x',              /mq-cli.jar|server x|
+            """)
+    void checkoutAndPackageHandTheSameWordsToTheSameProgram(String words, String call) throws IOException {
+        assertThat(shell.run("./mq " + words)).endsWith(call);
+        assertThat(shell.run("usr/bin/mq " + words)).endsWith(call);
+    }
+
+    @Test
+    void helpAndCompletionBuildNothing() throws IOException {
+        assertThat(shell.run("./mq")).contains("verify", "package");
+        assertThat(shell.run("./mq __complete to")).isEmpty();
+        assertThat(home.resolve("target")).doesNotExist();
+    }
+
+    @Test
+    void buildOfTheCommandLineDoesNotPassForOneOfTheServer() throws IOException {
+        shell.run("""
+                mkdir -p mq-server/target
+                touch -t 202001010000 mq-server/target/mq-server.jar
+                touch -t 202101010000 pom.xml
+                ./mq status
+                """);
+
+        assertThat(shell.attempt("./mq server").errors()).contains("Building");
+        assertThat(shell.attempt("./mq server").errors()).isEmpty();
+    }
+
+    @Test
+    void verifyInstallsTheBrowserWhereItIsMissing() throws IOException {
+        shell.define("id", "echo 0");
+        shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
+        shell.run("for tool in dirname readlink sed env curl openssl; do ln -s \"$(command -v $tool)\" bin; done");
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).endsWith("verify -q\n");
+        assertThat(home.resolve("apt")).content().contains("--no-install-recommends chromium chromium-driver -qq");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_402", "11.0.22", "16"})
+    void javaThatIsTooOldIsNamed(String version) throws IOException {
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
+
+        assertThat(shell.refusal("usr/bin/mq status")).contains("bin/java is too old", "JAVA_HOME");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void serviceHasItsDataInVarLibUnlessItsSettingsSayOtherwise(String encoding) throws IOException {
+        assertThat(shell.run("usr/bin/mq server")).contains("/var/lib/mq/data|");
+
+        Files.writeString(home.resolve("etc/mq/mq.properties"), "\uFEFF mq.data-dir: /srv\r\n", Charset.forName(encoding));
+
+        assertThat(shell.run("usr/bin/mq server")).startsWith("data=|");
+    }
+
+    @Test
+    void whoMayNotWriteTheServicesDirectoryNeedsOneOfTheirOwn() throws IOException {
+        Files.delete(home.resolve("var/lib/mq"));
+
+        assertThat(shell.refusal("usr/bin/mq secure")).contains("sudo", "--data-dir");
+        assertThat(shell.run("usr/bin/mq secure --data-dir=mine")).startsWith("data=|");
+    }
+}

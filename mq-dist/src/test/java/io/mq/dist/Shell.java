@@ -1,0 +1,103 @@
+package io.mq.dist;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The shell of a user who has Java, an empty home, no locale, and the packages in {@code $DIST}. */
+final class Shell {
+    static final String VERSION = System.getProperty("dist.version");
+    static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
+
+    /** A node's start on a machine that is busy with much else takes a third of this. */
+    static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final Path home;
+    private final Map<String, String> environment = new HashMap<>(System.getenv());
+
+    /** How a command has ended. */
+    record Outcome(int status, String output, String errors) {}
+
+    /** A command that may still run. Closing kills it. */
+    record Job(Process process, Path output, Path errors) implements AutoCloseable {
+        Outcome end() throws IOException {
+            await().pollInterval(Duration.ofMillis(10)).atMost(PATIENCE).until(() -> !process.isAlive());
+            return new Outcome(process.exitValue(), Files.readString(output), Files.readString(errors));
+        }
+
+        void awaitGreeting() throws IOException {
+            await().atMost(PATIENCE).until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
+            assertThat(process.isAlive()).as("the node runs: %s", Files.readString(errors)).isTrue();
+        }
+
+        @Override
+        public void close() {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    Shell(Path home) throws IOException {
+        this.home = home;
+        environment.keySet().removeIf(name -> name.matches("(MQ_|LC_|LANG|XDG_).*"));
+        export("HOME", home);
+        export("JAVA_HOME", System.getProperty("java.home"));
+        export("PATH", Files.createDirectories(home.resolve("bin")) + ":" + System.getenv("PATH"));
+        export("DIST", CHECKOUT.resolve("target/dist"));
+        export("VERSION", VERSION);
+        // Without a cache, nothing is left running in the background.
+        export("XDG_CACHE_HOME", "/dev/null");
+    }
+
+    void export(String name, Object value) {
+        environment.put(name, value.toString());
+    }
+
+    /** Puts a script on the path, before the machine's programs. */
+    void define(String program, String script) throws IOException {
+        Path file = Files.writeString(home.resolve("bin").resolve(program), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    Job start(String script) throws IOException {
+        Path files = Files.createTempDirectory(home, ".job");
+        Path output = files.resolve("output");
+        Path errors = files.resolve("errors");
+        // As an argument, the script would be encoded by the locale of whoever runs the tests.
+        ProcessBuilder builder = new ProcessBuilder("sh", "-e", Files.writeString(files.resolve("script"), script).toString())
+                .directory(home.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(output.toFile())
+                .redirectError(errors.toFile());
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        return new Job(builder.start(), output, errors);
+    }
+
+    Outcome attempt(String script) throws IOException {
+        try (Job job = start(script)) {
+            return job.end();
+        }
+    }
+
+    /** The output of commands that have to succeed. */
+    String run(String script) throws IOException {
+        Outcome outcome = attempt(script);
+        assertThat(outcome.status()).as("%s%n%s", script, outcome).isZero();
+        return outcome.output();
+    }
+
+    /** The errors of a command that has to fail. */
+    String refusal(String script) throws IOException {
+        Outcome outcome = attempt(script);
+        assertThat(outcome.status()).as("%s%n%s", script, outcome).isNotZero();
+        return outcome.errors();
+    }
+}

@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- A user's project, which knows mq from the unpacked repository alone. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>shop</artifactId>
+  <version>1</version>
+
+  <repositories>
+    <repository>
+      <id>mq</id>
+      <url>${project.baseUri}mq-client-${mq}-repository</url>
+      <snapshots>
+        <checksumPolicy>fail</checksumPolicy>
+      </snapshots>
+    </repository>
+    <!-- What the build of mq has downloaded is not downloaded again. -->
+    <repository>
+      <id>downloads</id>
+      <url>${downloads}</url>
+      <snapshots>
+        <enabled>false</enabled>
+      </snapshots>
+    </repository>
+  </repositories>
+  <pluginRepositories>
+    <pluginRepository>
+      <id>downloads</id>
+      <url>${downloads}</url>
+    </pluginRepository>
+  </pluginRepositories>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-client</artifactId>
+      <version>${mq}</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,167 @@
+# Alert rules for Prometheus; docs/how-to/monitor.md tells how to use them.
+# Each cluster, or single node, is a job whose name begins with "mq". All nodes of a cluster tell of all groups, so
+# those rules take the maximum over the job.
+groups:
+  - name: mq-node
+    rules:
+      - alert: MqNodeDown
+        expr: up{job=~"mq.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not give its metrics"
+          description: See whether the node runs, and whether the token of Prometheus is still good.
+
+      - alert: MqNodeNotReady
+        expr: mq_ready == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} neither takes nor delivers messages"
+          description: GET /health at that node says why.
+
+      - alert: MqNodeRestarting
+        expr: changes(process_start_time_seconds[30m]) > 3 and on (job, instance) mq_ready
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in half an hour"
+          description: Read its log, and hs_err_pid*.log in its working directory.
+
+      - alert: MqDiskFull
+        expr: mq_disk_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses messages for want of disk"
+          description: Free some space or shorten a retention. Publishing resumes by itself.
+
+      - alert: MqDiskFillingUp
+        expr: predict_linear(mq_disk_usable_bytes[1h], 6 * 3600) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance }} will be full within six hours
+          description: Give the largest topics a retention, or the node more disk.
+
+      - alert: MqDataDamaged
+        expr: mq_damages > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found stored data damaged"
+          description: Stop the node; 'mq inspect' shows the extent.
+
+      - alert: MqCheckpointsLate
+        expr: mq_checkpoint_age_seconds > 100
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has had no checkpoint for {{ $value | humanizeDuration }}"
+          description: The journal grows, and so does the time of a restart. GET /health says why.
+
+      - alert: MqPublishingSlow
+        expr: histogram_quantile(0.99, rate(mq_publish_seconds_bucket[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: One in a hundred publishes at {{ $labels.instance }} takes more than a second
+          description: Look at the disk, and in a cluster at the other nodes and the network.
+
+      - alert: MqFilesRunningOut
+        expr: process_open_fds / process_max_fds > 0.9 and on (job, instance) mq_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has nearly as many files and connections open as it may"
+          description: Raise LimitNOFILE, or lower mq.storage.open-files-max.
+
+      - alert: MqCertificateExpiring
+        expr: >-
+          mq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          or mq_cluster_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          description: Run 'mq secure --renew', or replace the files.
+
+      - alert: MqSignInsFailing
+        expr: rate(mq_failed_sign_ins_total[5m]) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Somebody keeps failing to sign in at {{ $labels.instance }}
+          description: "'mq access audit' names the user and the address."
+
+  - name: mq-groups
+    rules:
+      - alert: MqGroupFallingBehind
+        expr: max by (job, group, topic) (mq_group_lag_messages > 1000 and deriv(mq_group_lag_messages[10m]) > 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} is {{ $value | humanize }} messages behind in {{ $labels.topic }}, and losing"
+          description: "'mq group describe {{ $labels.group }}' shows its members and partitions."
+
+      - alert: MqGroupLate
+        expr: max by (job, group, topic) (mq_group_lag_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+          description: "'mq group describe {{ $labels.group }}' shows whether it has members, and where they are."
+
+      - alert: MqQueuePaused
+        expr: max by (job, group, topic) (mq_queue_paused_partitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} gets nothing new from partitions of {{ $labels.topic }}"
+          description: "'mq group describe {{ $labels.group }}' says why."
+
+      - alert: MqDeadLetters
+        expr: max by (job, group, topic, state) (mq_queue_messages{state=~"dead|parked"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has {{ $value }} {{ $labels.state }} messages of {{ $labels.topic }}"
+          description: Look at them with 'mq dead-letters', then redrive or discard them.
+
+  - name: mq-cluster
+    rules:
+      - alert: MqShardWithoutLeader
+        expr: sum by (job, shard) (mq_shard_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No node leads shard {{ $labels.shard }} of {{ $labels.job }}
+          description: A majority of its nodes has to run and reach each other.
+
+      - alert: MqNodesApart
+        expr: mq_cluster_nodes < on (job) group_left count by (job) (mq_cluster_nodes)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees only {{ $value }} of the nodes that run"
+          description: Look at the network between the nodes.
+
+      - alert: MqReplicaAbsent
+        expr: mq_shard_role{role="absent"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no part in shard {{ $labels.shard }}"
+          description: GET /health at that node says why.
+
+      - alert: MqReplicaBehind
+        expr: max by (job, shard, node) (mq_shard_lag_entries) > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is {{ $value | humanize }} entries behind in shard {{ $labels.shard }}"
+          description: Look at that node's disk and network.
+
+      - alert: MqLeaderFlapping
+        expr: max by (job, shard) (increase(mq_shard_elections_total[15m])) > 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Shard {{ $labels.shard }} of {{ $labels.job }} keeps electing leaders
+          description: Look for overloaded nodes, or raise mq.cluster.election-timeout.
