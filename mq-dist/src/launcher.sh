@@ -80,7 +80,7 @@ find_class_archive() {
     find "$attempt" -mmin +60 -delete 2>/dev/null || true
     find "$cache" -name 'classes-*' -mtime +30 -delete 2>/dev/null || true
     if (set -C && : >"$attempt") 2>/dev/null; then
-        (nohup nice "$java" -cp "$cli_jar" io.mq.cli.ClassArchive "$archive" </dev/null >/dev/null 2>&1 &)
+        (nohup "$java" -cp "$cli_jar" io.mq.cli.ClassArchive "$archive" </dev/null >/dev/null 2>&1 &)
     fi
     archive=
 }

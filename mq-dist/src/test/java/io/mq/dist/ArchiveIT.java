@@ -69,22 +69,26 @@ class ArchiveIT {
 
     @Test
     void secondCommandLoadsItsClassesFromTheArchiveThatTheFirstHasOrdered() throws IOException {
-        shell.run("XDG_CACHE_HOME= mq --version");
-        await().atMost(Shell.PATIENCE).until(() -> shell.attempt("ls .cache/mq/classes-*[0-9].jsa").status() == 0);
+        // Java 17 archives no classes of jars that have a blank in their path.
+        shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
+        await().atMost(Shell.PATIENCE).until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
 
-        assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load mq --version"))
+        assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load plain/bin/mq --version"))
                 .contains("io.mq.cli.Mq source: shared objects file");
     }
 
     @Test
     void mavenProjectRunsWithTheClientFromItsRepository() throws IOException {
         shell.export("SHOP", Path.of("src/test/resources/shop").toAbsolutePath());
+        // A user's project picks other versions of a few libraries than this build does. They are downloaded once.
+        shell.export("M2", Path.of("target/m2").toAbsolutePath());
         shell.export("MVN", System.getProperty("dist.maven"));
         shell.export("DOWNLOADS", Path.of(System.getProperty("dist.downloads")).toUri());
         shell.run("""
+                rm -rf "$M2/io/mq"
                 cp -R "$SHOP" shop; cd shop
                 "$JAVA_HOME/bin/jar" -xf "$DIST/mq-client-$VERSION-repository.zip"
-                MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" "$MVN" -B -Dmaven.repo.local="$HOME/m2" \\
+                MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" "$MVN" -B -Dmaven.repo.local="$M2" \\
                     -Dmq="$VERSION" -Ddownloads="$DOWNLOADS" \\
                     org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
                 """);

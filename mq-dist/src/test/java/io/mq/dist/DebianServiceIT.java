@@ -38,6 +38,7 @@ class DebianServiceIT {
         secure();
         try (Job service = debian.startService()) {
             service.awaitGreeting();
+            // This succeeds once the node leads, and from then on it has queues.
             await().atMost(Shell.PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> shell.run("admin cluster upgrade --yes"));
             shell.run("admin topic create jobs; admin group create workers --queue; admin publish jobs hello");
             assertThat(shell.run("admin consume jobs --group workers --count 1")).isEqualTo("hello\n");
