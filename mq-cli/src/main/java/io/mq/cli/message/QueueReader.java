@@ -1,23 +1,22 @@
 package io.mq.cli.message;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.time.Duration;
-import io.mq.cli.shell.ExitException;
 import io.mq.cli.node.Grpc;
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Shell;
+import io.mq.cli.shell.Units;
+import io.mq.client.DeliveryState;
 import io.mq.client.LeasedMessage;
 import io.mq.client.MqException;
 import io.mq.client.QueueWorker;
-import io.mq.cli.node.RestClient;
-import io.mq.cli.node.Route;
 import io.mq.client.SettleException;
-import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Units;
 import io.mq.client.WorkerConfig;
-
-import io.mq.client.DeliveryState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Works as a member of a queue group: settles each message by how the sink takes it, and gives back the rest. */
 public final class QueueReader {
@@ -39,6 +38,8 @@ public final class QueueReader {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
+    private final AtomicLong running = new AtomicLong();
+    private volatile long busyNanos;
 
     public QueueReader(Reading reading, Sink sink, Shell shell) {
         this.reading = reading;
@@ -62,15 +63,18 @@ public final class QueueReader {
                 awaitEnd(rest, opened.join());
                 return acknowledged.get();
             } catch (ExitException e) {
-                throw e.leaving("%s acknowledged, the others stay in group '%s'".formatted(Units.count(acknowledged.get(), "message"), group));
+                throw e.leaving("%s acknowledged, the others stay in group '%s'"
+                        .formatted(Units.count(acknowledged.get(), "message"), group));
             }
         });
     }
 
     private void awaitEnd(RestClient rest, QueueWorker worker) {
+        busyNanos = System.nanoTime();
         try {
             while (!shell.stop().comesWithin(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
-                if (worker.ended().isDone() || (reading.exitsAtEnd() && isDrained(rest))) {
+                boolean isIdle = running.get() == 0 && reading.hasTimedOutSince(busyNanos);
+                if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
                     break;
                 }
             }
@@ -80,7 +84,7 @@ public final class QueueReader {
         try {
             worker.ended().join();
         } catch (CompletionException e) {
-            throw ExitException.failed(e.getCause().getMessage());
+            throw ExitException.failed(Grpc.inWords(e.getCause()));
         }
         shell.stop().check();
         if (failure.get() != null) {
@@ -99,6 +103,7 @@ public final class QueueReader {
         if (failure.get() != null || shell.stop().isRequested() || begun.incrementAndGet() > reading.messagesMax()) {
             throw giveBack();
         }
+        running.incrementAndGet();
         try {
             sink.accept(Received.of(message));
             sink.flush();
@@ -108,6 +113,9 @@ public final class QueueReader {
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
             throw giveBack();
+        } finally {
+            busyNanos = System.nanoTime();
+            running.decrementAndGet();
         }
     }
 
@@ -119,7 +127,8 @@ public final class QueueReader {
 
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
-            shell.note("mq: message %s may come again: %s".formatted(new Place(message.partition(), message.offset()), refusal.getMessage()));
+            shell.note("mq: message %s may come again: %s"
+                    .formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();
         }
