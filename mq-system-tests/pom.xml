@@ -94,6 +94,19 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Drives the machine's own Chromium, in which axe-core checks the console's pages. -->
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>axe-core</artifactId>
+      <version>4.10.3</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Holds requests and answers against the server's OpenAPI document. -->
     <dependency>
       <groupId>com.atlassian.oai</groupId>

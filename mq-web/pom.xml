@@ -11,11 +11,15 @@
   <artifactId>mq-web</artifactId>
   <packaging>war</packaging>
   <name>mq-web</name>
-  <description>The HTTP edge: REST, metrics and pages.</description>
+  <description>The HTTP edge: REST, metrics and the console.</description>
 
   <properties>
     <!-- That of Payara Micro. -->
     <jersey.version>3.1.11</jersey.version>
+    <preact.version>10.27.2</preact.version>
+    <htm.version>3.1.1</htm.version>
+    <uplot.version>1.6.30</uplot.version>
+    <console.libraries>${project.build.directory}/console-libraries</console.libraries>
   </properties>
 
   <dependencyManagement>
@@ -114,7 +118,63 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- As dependencies, WebJars would end up in the EAR's lib, from where nothing is served. -->
+          <execution>
+            <id>console-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>preact</artifactId>
+                  <version>${preact.version}</version>
+                  <includes>**/LICENSE,**/preact.module.js,**/hooks.module.js</includes>
+                  <outputDirectory>${console.libraries}/preact</outputDirectory>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>htm</artifactId>
+                  <version>${htm.version}</version>
+                  <includes>**/LICENSE,**/htm.module.js</includes>
+                  <outputDirectory>${console.libraries}/htm</outputDirectory>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>uplot</artifactId>
+                  <version>${uplot.version}</version>
+                  <includes>**/LICENSE,**/uPlot.esm.js,**/uPlot.min.css</includes>
+                  <outputDirectory>${console.libraries}/uplot</outputDirectory>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-war-plugin</artifactId>
+        <configuration>
+          <webResources>
+            <resource>
+              <directory>${console.libraries}</directory>
+              <targetPath>console/vendor</targetPath>
+            </resource>
+          </webResources>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -11,6 +11,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.console.ClusterWalk;
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import java.io.IOException;
@@ -79,7 +80,9 @@ class ClusterIT {
             assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
             assertThat(read(follower, acknowledged.size())).contains("after");
         }
-        awaitMember(servers.launch(0));
+        ServerProcess returned = servers.launch(0);
+        awaitMember(returned);
+        ClusterWalk.drainAndResume(returned.httpUrl(), "n0");
         third.kill();
         try (TestClient survivor = new TestClient(second.grpcAddress())) {
             publishUntilTaken(survivor, "last");

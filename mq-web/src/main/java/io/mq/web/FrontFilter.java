@@ -1,6 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.error.BrokerException;
+import io.mq.web.console.BrowserRules;
 import io.mq.web.request.Field;
 import io.mq.web.request.Target;
 import jakarta.inject.Inject;
@@ -47,8 +48,9 @@ public class FrontFilter extends HttpFilter {
     }
 
     @Override
-    protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+    protected void doFilter(HttpServletRequest request, HttpServletResponse bare, FilterChain chain)
             throws IOException, ServletException {
+        HttpServletResponse response = BrowserRules.applyTo(request, bare);
         HttpServletRequest readable;
         try {
             readable = new Readable(request);

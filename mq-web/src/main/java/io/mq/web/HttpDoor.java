@@ -6,6 +6,7 @@ import io.mq.core.session.Credentials;
 import io.mq.core.session.PassedOn;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
+import io.mq.web.console.ConsolePage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Signs in whoever sends a request, whatever it is for, and keeps other sites' pages out. */
+/** Signs in whoever sends a request, but for the console's files, and keeps other sites' pages out. */
 @ApplicationScoped
 public class HttpDoor {
 
@@ -52,6 +53,9 @@ public class HttpDoor {
     /** @throws BrokerException where the request is to go no further */
     void open(HttpServletRequest request) {
         requireOwnPage(request);
+        if (ConsolePage.serves(request)) {
+            return;
+        }
         Session session;
         if (isProbe(request) && request.getHeader("Authorization") == null) {
             session = sessions.ofProbe();
@@ -74,13 +78,28 @@ public class HttpDoor {
 
     /** A browser sends what any site has it send, with the user's own credentials and from the user's own machine. */
     private static void requireOwnPage(HttpServletRequest request) {
-        String origin = request.getHeader("Origin");
-        if (origin == null || isOf(request, origin)) {
+        // The node before has looked at it, under its own name. No other site can have a browser send this header.
+        boolean isPassedOn = request.getHeader(LeaderRequests.FORWARDED_BY) != null;
+        if (isPassedOn || !isFromOtherSite(request)) {
             return;
         }
         throw BrokerException.of(
                 Reason.PERMISSION_DENIED,
                 "this request comes from a page of another site, and a browser has sent it; send it from a program, or a page of this node");
+    }
+
+    /** Browsers tell the site only over TLS and on loopback, and the origin with everything that writes. */
+    private static boolean isFromOtherSite(HttpServletRequest request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        if ("same-origin".equals(site)) {
+            return false;
+        }
+        String origin = request.getHeader("Origin");
+        if (origin != null && !isOf(request, origin)) {
+            return true;
+        }
+        boolean isLink = request.getMethod().equals("GET") && "document".equals(request.getHeader("Sec-Fetch-Dest"));
+        return site != null && !site.equals("none") && !isLink;
     }
 
     private static boolean isOf(HttpServletRequest request, String origin) {

@@ -1,0 +1,91 @@
+package io.mq.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.mq.system.process.Login;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** A program beside the browser: it sets the scene, and looks at what the console has done. */
+final class Api {
+
+    private static final Gson JSON = new Gson();
+
+    private final String url;
+    private final Login login;
+    private final HttpClient http;
+
+    Api(String url, Login login) {
+        this.url = url;
+        this.login = login;
+        this.http = login.http();
+    }
+
+    /** @param headers names and values in turn */
+    HttpResponse<String> send(String method, String path, String body, String... headers) {
+        HttpRequest.Builder request = login.request(URI.create(url + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(Duration.ofSeconds(60))
+                .method(method, BodyPublishers.ofString(body));
+        for (int i = 0; i < headers.length; i += 2) {
+            request.setHeader(headers[i], headers[i + 1]);
+        }
+        return http.sendAsync(request.build(), BodyHandlers.ofString()).join();
+    }
+
+    private static JsonObject succeeded(HttpResponse<String> answer) {
+        assertThat(answer.statusCode()).as("%s", answer.body()).isBetween(200, 299);
+        return JSON.fromJson(answer.body(), JsonObject.class);
+    }
+
+    JsonObject get(String target) {
+        return succeeded(send("GET", "/api/v1/" + target, ""));
+    }
+
+    JsonObject call(String method, String target, Map<String, ?> body) {
+        return succeeded(send(method, "/api/v1/" + target, JSON.toJson(body), "Content-Type", "application/json"));
+    }
+
+    void createTopic(String name) {
+        call("POST", "topics", Map.of("name", name));
+    }
+
+    void publish(String topic, String... payloads) {
+        for (String payload : payloads) {
+            call("POST", "topics/" + topic + "/messages", Map.of("payload", payload, "encoding", "utf8"));
+        }
+    }
+
+    void commit(String topic, String group, long offset) {
+        call("PUT", "groups/" + group + "/offsets", Map.of("topic", topic, "offset", offset));
+    }
+
+    /** Leases the next message for longer than any test takes. */
+    JsonObject receive(String topic, String group) {
+        Map<String, String> request = Map.of("wait", "30s", "lease", "1h", "encoding", "utf8");
+        return first(call("POST", "topics/%s/groups/%s/receive".formatted(topic, group), request), "messages");
+    }
+
+    /** Makes a dead letter of the next message. */
+    void reject(String topic, String group, String reason) {
+        String queue = "topics/%s/groups/%s/".formatted(topic, group);
+        JsonObject message = receive(topic, group);
+        Map<String, ?> result = Map.of("token", message.get("token"), "action", "reject", "reason", reason);
+        call("POST", queue + "settle", Map.of("results", List.of(result)));
+        Browser.eventually(() -> assertThat(get(queue + "explain?offset=" + message.get("offset")).keySet())
+                .contains("deadLetter"));
+    }
+
+    static JsonObject first(JsonObject answer, String list) {
+        return answer.getAsJsonArray(list).get(0).getAsJsonObject();
+    }
+}

@@ -1,0 +1,112 @@
+package io.mq.system.console;
+
+import io.mq.system.process.Login;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.chrome.ChromeDriver;
+
+/**
+ * Prints how fast the first screen is, and what it costs a node as it is shipped. It is a measurement, which runs only
+ * where it is named: see docs/how-to/use-the-console.md.
+ */
+class ConsoleFigures {
+
+    private static final int TOPICS = Integer.getInteger("topics", 10);
+    private static final int GROUPS = Integer.getInteger("groups", 4);
+    private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("seconds", 30));
+    private static final int LOADS = 7;
+
+    /** Requests at a time, which share their waits for the disk. */
+    private static final int FILLERS = 16;
+
+    @Test
+    void measure(@TempDir Path directory) throws Exception {
+        ChromeDriver driver = Chromium.start();
+        try (ServerProcess server = ServerProcess.start(ServerOptions.in(directory).asShipped())) {
+            fill(new Api(server.httpUrl(), Login.NONE));
+            Look.WIDE_LIGHT.applyTo(driver);
+            driver.executeCdpCommand(
+                    "Page.addScriptToEvaluateOnNewDocument", Map.of("source", Browser.resource("timing.js")));
+            System.out.printf("%d topics, %d groups%n", TOPICS, GROUPS);
+            printCost("no console yet", server);
+            printLoads("node's first", driver, server, 1, false);
+            printLoads("empty cache", driver, server, LOADS, false);
+            printLoads("cached", driver, server, LOADS, true);
+            printCost("console open", server);
+            driver.get("about:blank");
+            printCost("console closed", server);
+        } finally {
+            driver.quit();
+        }
+    }
+
+    /** Each group is one message behind in a topic. */
+    private static void fill(Api api) {
+        inParallel(TOPICS, i -> api.createTopic("topic-" + i));
+        inParallel(GROUPS, i -> {
+            api.publish("topic-" + i % TOPICS, "message");
+            api.commit("topic-" + i % TOPICS, "group-" + i, 0);
+        });
+    }
+
+    private static void inParallel(int times, IntConsumer step) {
+        ExecutorService threads = Executors.newFixedThreadPool(FILLERS);
+        List<CompletableFuture<Void>> steps = IntStream.range(0, times)
+                .mapToObj(i -> CompletableFuture.runAsync(() -> step.accept(i), threads))
+                .toList();
+        threads.shutdown();
+        steps.forEach(CompletableFuture::join);
+    }
+
+    private static void printLoads(String name, ChromeDriver driver, ServerProcess server, int times, boolean cached) {
+        List<Map<?, ?>> loads = new ArrayList<>();
+        while (loads.size() < times) {
+            driver.get("about:blank");
+            if (!cached) {
+                driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
+            }
+            driver.get(server.httpUrl());
+            loads.add((Map<?, ?>) driver.executeScript("return timing"));
+        }
+        System.out.printf(
+                "%-15s first paint %.0f ms, usable %.0f ms, with charts %.0f ms, %.0f kB (median of %d)%n",
+                name,
+                median(loads, "paint"),
+                median(loads, "usable"),
+                median(loads, "charts"),
+                median(loads, "kilobytes"),
+                times);
+    }
+
+    private static double median(List<Map<?, ?>> loads, String figure) {
+        return loads.stream()
+                .mapToDouble(load -> ((Number) load.get(figure)).doubleValue())
+                .sorted()
+                .toArray()[loads.size() / 2];
+    }
+
+    private static void printCost(String name, ServerProcess server) throws IOException, InterruptedException {
+        long heapBytes = server.liveHeapBytes();
+        Duration before = cpuOf(server);
+        Thread.sleep(WATCHED.toMillis());
+        double share = (double) cpuOf(server).minus(before).toMillis() / WATCHED.toMillis();
+        System.out.printf("%-15s %.2f %% of a core, %.1f MiB of live heap%n", name, 100 * share, heapBytes / 0x1p20);
+    }
+
+    private static Duration cpuOf(ServerProcess server) {
+        return ProcessHandle.of(server.pid()).flatMap(process -> process.info().totalCpuDuration()).orElseThrow();
+    }
+}

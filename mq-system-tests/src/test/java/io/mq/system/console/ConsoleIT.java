@@ -1,0 +1,318 @@
+package io.mq.system.console;
+
+import static io.mq.system.console.Browser.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.openqa.selenium.Keys.ENTER;
+import static org.openqa.selenium.Keys.ESCAPE;
+import static org.openqa.selenium.Keys.SPACE;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.mq.system.process.Login;
+import io.mq.system.process.SecuredDirectory;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The console of a secured node, in a real browser and by the keyboard alone. {@link ClusterWalk} has the rest. */
+class ConsoleIT {
+
+    private static final String PASSWORD = "grüne Äpfel: 12";
+
+    private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+    private static final String HOSTILE = "=1+1," + MARKUP + "\033[31m" + Character.toString(0x202e) + "gpj.exe";
+    private static final String HOSTILE_SHOWN = "=1+1," + MARKUP + "\\u001b[31m\\u202egpj.exe";
+
+    @TempDir
+    private static Path directory;
+
+    private static ServerProcess server;
+    private static Api api;
+    private static Api stranger;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws IOException {
+        ServerOptions options = ServerOptions.in(directory).with("mq.limits.message-bytes-max", "8MiB");
+        Login admin = SecuredDirectory.secure(options);
+        server = ServerProcess.start(options);
+        api = new Api(server.httpUrl(), admin);
+        stranger = new Api(server.httpUrl(), new Login(admin.authorities(), Optional.empty(), Optional.empty()));
+        api.call("POST", "access/users", Map.of("name", "root", "password", PASSWORD, "roles", List.of("admin")));
+
+        browser = new Browser(server.httpUrl());
+        browser.downloadTo(directory);
+        browser.open("").sees("Sign in to mq").checkInEachLook("sign-in");
+        signIn("root").sees("mq topic create orders").check("new-node");
+
+        api.createTopic("orders");
+        api.publish("orders", "{\"id\":12345678901234567890,\"item\":\"tea\"}", "coffee", "cocoa");
+        api.reject("orders", "billing", "no such customer");
+        api.receive("orders", "billing");
+    }
+
+    private static Browser signIn(String user) {
+        return browser.fill("User", user).fill("Password", PASSWORD).keys(ENTER).sees("Sign out");
+    }
+
+    @BeforeEach
+    void beginOnAWideScreen() {
+        browser.use(Look.WIDE_LIGHT);
+    }
+
+    @AfterEach
+    void noScriptHasFailed() {
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @AfterAll
+    static void stop() {
+        Optional.ofNullable(server).ifPresent(ServerProcess::close);
+        Optional.ofNullable(browser).ifPresent(Browser::close);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "overview, 1 dead letter",
+        "topics?search=orders, orders 1 3",
+        "topics/orders/messages?message=0:0, '\"id\": 12345678901234567890'",
+        "topics/orders/tail, cocoa",
+        "topics/orders/traffic, Next offset",
+        "topics/orders/settings, Retention Default",
+        "groups?search=billing, Queue orders",
+        "groups/billing, orders 1 1 0 0 0 1",
+        "groups/billing/messages, coffee",
+        "groups/billing/why?offset=1, Show the message",
+        "dead-letters?group=billing, billing orders",
+        "dead-letters/billing/orders?message=0:0, no such customer Rejected",
+        "cluster, Nodes present 1 of 1",
+        "access/users, root admin",
+        "access/tokens, console root"
+    })
+    void pageIsAtItsAddressAndAccessibleInEachLook(String address, String text) throws IOException {
+        browser.open(address).sees(text).checkInEachLook(address.replaceAll("\\?.*", "").replace('/', '-'));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WIDE_LIGHT", "NARROW_DARK"})
+    void messageIsPublishedToANewTopicAndFoundByItsText(Look look) throws IOException {
+        String topic = "new-" + look;
+        browser.use(look).open("topics").press("Create topic").fill("Name", topic).fill("Partitions", "x");
+        browser.keys(ENTER).sees("Partitions must be").check("create-topic");
+        browser.fill("Partitions", "3").keys(ENTER).sees("mq publish " + topic);
+
+        browser.press("Publish").fill("Payload", "Nähnadel").fill("Name of header 1", "via");
+        browser.fill("Value of header 1", "web").check("publish").press("Publish").sees("1 message found");
+        api.publish(topic, "hay", "straw");
+
+        browser.fill("Text", "NADEL").keys(ENTER).sees("Nähnadel", "1 message found, 3 looked at").seesNo("straw");
+        browser.open("topics/" + topic + "?header=via=web&since=1h").sees("Filters (2)", "Nähnadel", "1 message found");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
+    void groupMovesInAllItsTopicsOnlyAfterADryRun(Look look) throws IOException {
+        String group = "sought-" + look;
+        api.createTopic(group);
+        api.publish(group, "one", "two");
+        api.commit(group, group, 2);
+        api.commit("orders", group, 3);
+
+        browser.use(look).open("groups/" + group).press("Seek").press("Dry run");
+        browser.sees("orders 0 3 0", "read 5 messages again").check("seek");
+        assertThat(api.get("groups/" + group).get("lag").getAsLong()).isZero();
+
+        browser.press("Move group").sees("Lag 5 messages");
+        assertThat(api.get("groups/" + group).get("lag").getAsLong()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
+    void oneDeadLetterIsEditedAndRedrivenAndTheOthersAreDiscarded(Look look) throws IOException {
+        String name = "jobs-" + look;
+        api.createTopic(name);
+        api.publish(name, "tpyo", "spam", "spam");
+        List.of("misspelled", "unwanted", "unwanted").forEach(reason -> api.reject(name, name, reason));
+
+        browser.use(look).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
+        browser.press("misspelled").seesNo("spam").press("0:0").press("Edit").fill("Payload", "typo").press("Save");
+        browser.sees("Before it was edited").press("Close the message").seesNo("Before it was edited");
+        browser.focus("Select 0:0").keys(SPACE).press("Redrive selected").sees("Redrive 1 message?").check("redrive");
+        browser.press("Redrive").sees("Finished: 1 of 1", "Dead (2)");
+        assertThat(api.receive(name, name).get("payload").getAsString()).isEqualTo("typo");
+
+        browser.press("Discard all").sees("Discard 2 dead messages?").press("Discard 2").sees("No dead messages");
+    }
+
+    @Test
+    void tailShowsWhatMatchesAndLosesNothingInAPause() {
+        api.createTopic("logs");
+        browser.open("topics/logs/tail?text=error").sees("Live");
+        api.publish("logs", "info one", "error two");
+        browser.sees("error two").seesNo("info one").press("Pause").sees("Paused");
+        api.publish("logs", "error three");
+        browser.press("Resume").sees("error two", "error three");
+    }
+
+    @Test
+    void longListsArePagedAndSortedByTheNode() {
+        IntStream.range(10, 62).forEach(i -> api.createTopic("many-" + i));
+        browser.open("topics").fill("Filter by name", "many").sees("52 topics", "many-10").seesNo("many-61");
+        browser.press("Topic").sees("many-61").seesNo("many-10").press("Next").sees("many-10");
+    }
+
+    @Test
+    void keysLeadEverywhere() throws IOException {
+        browser.open("cluster").press("Keys").sees("g then t").check("keys").keys(ESCAPE).seesNo("g then t");
+        browser.keys("g", "t").sees("Create topic").keys("/").fill("Topic or group", "bill").check("search");
+        browser.keys(ENTER).sees("Groups billing", "Why not delivered?");
+    }
+
+    @Test
+    void settingsAreChangedAndOnlyTheTypedNameDeletes() {
+        api.createTopic("doomed");
+        browser.open("topics/doomed/settings").press("Edit settings").fill("Retention", "36h").keys(ENTER);
+        browser.sees("Retention 36h").press("Delete topic").fill("Type doomed to confirm", "other").keys(ENTER);
+        browser.sees("That is another name");
+        assertThat(api.get("topics/doomed").get("config")).hasToString("{\"retention\":\"36h\"}");
+
+        browser.fill("Type doomed to confirm", "doomed").keys(ENTER).sees("Create topic");
+        browser.open("topics/doomed").sees("does not exist");
+    }
+
+    @Test
+    void hostileTextStaysTextOnThePageAndInAnExport() throws IOException {
+        api.createTopic("hostile");
+        api.call(
+                "POST",
+                "topics/hostile/messages",
+                Map.of("payload", HOSTILE, "key", HOSTILE, "headers", Map.of(MARKUP, HOSTILE), "encoding", "utf8"));
+        api.reject("hostile", "victim", HOSTILE);
+
+        browser.use(Look.NARROW_DARK).open("dead-letters/victim/hostile?message=0:0");
+        browser.sees("Key " + HOSTILE_SHOWN, "Headers " + MARKUP + " " + HOSTILE_SHOWN, "Copy " + HOSTILE_SHOWN);
+        browser.check("hostile").seesNo("\033", Character.toString(0x202e)).press("Export");
+        Path export = directory.resolve("victim-hostile-dead.ndjson");
+        eventually(() -> assertThat(export).content().startsWith("{").doesNotContain("\033").hasLineCount(1));
+        assertThat(JsonParser.parseString(Files.readString(export)).getAsJsonObject().get("payload"))
+                .isEqualTo(message("hostile", 0).get("payload"));
+
+        browser.open("topics/<img src=x>").sees("Topics <img src=x>");
+        browser.open("topics/hostile?partition=<img src=x>").sees("Partition must be", "<img src=x>");
+        assertThat(browser.run("return document.querySelector('main img, main script')")).isNull();
+    }
+
+    @Test
+    void largeAndBinaryMessagesAreShownAndPublishedAgainByteForByte() {
+        api.createTopic("blobs");
+        api.publish("blobs", "x".repeat(5_000_000), "two\r\nlines");
+        api.call("POST", "topics/blobs/messages", Map.of("payload", "/wABQQ==", "key", "gA=="));
+        List<String> shown = List.of("the first 64 KiB of 4.8 MiB", "Copy two lines", "0000 ff 00 01 41 ...A");
+
+        for (int offset = 0; offset < shown.size(); offset++) {
+            browser.open("topics/blobs?message=0:" + offset).sees(shown.get(offset));
+            browser.press("Publish again").sees("Cancel").press("Publish").sees((offset + 4) + " messages found");
+            for (String member : List.of("key", "payload")) {
+                assertThat(message("blobs", offset + 3).get(member)).isEqualTo(message("blobs", offset).get(member));
+            }
+        }
+    }
+
+    private static JsonObject message(String topic, int offset) {
+        return Api.first(api.get("topics/%s/partitions/0/messages?max=1&offset=%d".formatted(topic, offset)), "messages");
+    }
+
+    @Test
+    void userIsOfferedOnlyWhatRulesAllowUntilTheySignOut() throws IOException {
+        api.createTopic("inbox");
+        browser.open("access/users").press("Add user").fill("Name", "vera").fill("Password", PASSWORD);
+        browser.fill("Roles", "viewer").keys(ENTER).sees("vera viewer").press("Rules").press("Add rule");
+        browser.fill("Name", "vera").fill("Operations", "publish").fill("Resource", "topic:inbox").keys(ENTER);
+        browser.sees("Allow user:vera publish topic:inbox").check("access-rules");
+
+        browser.open("topics/orders/settings").press("Sign out").fill("User", "vera").fill("Password", "wrong");
+        browser.keys(ENTER).sees("User or password is wrong");
+        signIn("vera").reload().sees("vera", "Retention Default");
+        assertThat(browser.controls()).doesNotContain("Publish", "Messages", "Tail", "Edit settings", "Delete topic");
+        browser.open("topics/inbox").focus("Publish");
+        assertThat(browser.open("groups/billing").sees("Queues").controls()).doesNotContain("Seek");
+        assertThat(browser.open("dead-letters/billing/orders").sees("may not read").controls())
+                .doesNotContain("Redrive all");
+        assertThat(browser.open("access").sees("console vera").controls()).doesNotContain("Users", "Audit");
+        assertThat((String) browser.run("return JSON.stringify([localStorage, sessionStorage, document.cookie])"))
+                .contains("Bearer mq_")
+                .doesNotContain("Basic", PASSWORD);
+
+        browser.press("Sign out").sees("Sign in to mq");
+        assertThat(api.get("access/tokens").toString()).doesNotContain("\"vera\"");
+        signIn("root").press("Audit").sees("Refused 127.0.0.1 sign in").seesNo("Refused vera").check("access-audit");
+    }
+
+    @Test
+    void browserRefusesToMakeMarkupOfText() {
+        assertThatThrownBy(() -> browser.run("document.body.innerHTML = arguments[0]", MARKUP))
+                .hasMessageContaining("TrustedHTML");
+        eventually(() -> assertThat(browser.errors()).isNotEmpty());
+    }
+
+    @Test
+    void filesComeCompressedUnderAStrictPolicyAndOnlyOnce() {
+        HttpHeaders page = stranger.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
+        assertThat(page.firstValue("Content-Encoding")).hasValue("gzip");
+        assertThat(page.firstValue("X-Content-Type-Options")).hasValue("nosniff");
+        assertThat(page.firstValue("Content-Security-Policy").orElseThrow())
+                .contains("default-src 'none'", "frame-ancestors 'none'")
+                .doesNotContain("unsafe", "*", ":");
+
+        String tag = page.firstValue("ETag").orElseThrow();
+        assertThat(stranger.send("GET", "/", "", "If-None-Match", tag).statusCode()).isEqualTo(304);
+        assertThat(stranger.send("GET", "/", "", "Accept-Encoding", "gzip;q=0").body()).contains("<title>mq</title>");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/console/main.js, 200",
+        "/console, 302",
+        "/console/missing.js, 404",
+        "/console/../WEB-INF/web.xml, 404",
+        "/console/../api/v1/topics, 401",
+        "/api/v1/overview, 401"
+    })
+    void strangersGetTheFilesAndNothingElse(String path, int status) {
+        assertThat(stranger.send("GET", path, "").statusCode()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST, cross-site, document, 403",
+        "POST, same-site, empty, 403",
+        "GET, cross-site, image, 403",
+        "GET, cross-site, iframe, 403",
+        "GET, cross-site, document, 200",
+        "GET, none, document, 200"
+    })
+    void otherSitesMayOnlyLinkHere(String method, String site, String destination, int status) {
+        HttpResponse<String> answer = api.send(
+                method, "/api/v1/topics/orders/messages", "", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination);
+
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+    }
+}

@@ -1,0 +1,83 @@
+/** The console's only way to the node: the public REST interface. */
+
+/** Longer than any long poll. */
+const TIMEOUT_MILLIS = 45_000;
+
+/** What the node has refused (RFC 9457); with the status 0, that it has not answered. */
+class Problem extends Error {
+  constructor({ status, detail, metadata }) {
+    super(detail);
+    Object.assign(this, { status, field: metadata?.field });
+  }
+
+  /** Whether the same request may succeed later. */
+  get isPassing() {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
+}
+
+let caller = { authorization: undefined, onRefused() {} };
+
+/** Has all further requests carry this header. `onRefused` is called when it is not good any more. */
+export function authorize(authorization, onRefused) {
+  caller = { authorization, onRefused };
+}
+
+/** A browser resolves `..`, encoded or not, and would ask for another resource than was meant. */
+const segment = value => encodeURIComponent(value).replace(/^\.\.?$/, "'$&'");
+
+/** A tag for paths, which encodes what is put into them: path`topics/${name}`. */
+export const path = (parts, ...values) => String.raw(parts, ...values.map(segment));
+
+/** Leaves out parameters without a value. */
+export function withQuery(target, parameters = {}) {
+  const given = Object.entries(parameters).filter(([, value]) => (value ?? '') !== '');
+  return given.length > 0 ? `${target}?${new URLSearchParams(given)}` : target;
+}
+
+/** Goes by the page's address, before which a proxy may have put a path. */
+export const urlOf = target => new URL(`api/v1/${target}`, location.origin + location.pathname).href;
+
+/** Resolves to the response where it is a success, and rejects with a {@link Problem} where not. */
+export async function request(method, target, { body, signal, authorization = caller.authorization } = {}) {
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
+  const response = await fetch(urlOf(target), {
+    method,
+    headers: {
+      'Accept': 'application/json, */*;q=0.1',
+      'X-Requested-With': 'mq-console',
+      ...(authorization && { Authorization: authorization }),
+      ...(body && { 'Content-Type': 'application/json' }),
+    },
+    body: body && JSON.stringify(body),
+    cache: 'no-store',
+    signal: signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal,
+  }).catch(() => {
+    const advice = method === 'GET' ? '' : '; look whether it was done before you try again';
+    throw new Problem({ status: 0, detail: `the node does not answer${advice}` });
+  }).finally(() => clearTimeout(timer));
+  if (response.ok) {
+    return response;
+  }
+  const { status } = response;
+  if (status === 401 && authorization === caller.authorization) {
+    caller.onRefused();
+  }
+  // What a proxy answers is no JSON.
+  const problem = await response.json().catch(() => ({}));
+  throw new Problem({ detail: `the request was answered with status ${status}`, ...problem, status });
+}
+
+async function json(method, target, options) {
+  const response = await request(method, target, options);
+  return response.status === 204 ? undefined : response.json();
+}
+
+export const api = {
+  get: (target, options) => json('GET', target, options),
+  delete: (target, options) => json('DELETE', target, options),
+  post: (target, body, options) => json('POST', target, { body, ...options }),
+  put: (target, body, options) => json('PUT', target, { body, ...options }),
+  patch: (target, body, options) => json('PATCH', target, { body, ...options }),
+};

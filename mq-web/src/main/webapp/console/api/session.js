@@ -1,0 +1,91 @@
+/** Who uses the console. It sets no cookie, so a browser has nothing to add to the requests of other sites. */
+
+import { api, authorize, path } from './client.js';
+
+const STORED = `mq.session:${location.pathname}`;
+const TOKEN = { label: 'console', expiresIn: '12h' };
+
+/** A cluster without a leader makes no token, and that is when its console is needed most. */
+const TOKEN_PATIENCE_MILLIS = 5000;
+
+const stored = () => JSON.parse(sessionStorage.getItem(STORED) ?? localStorage.getItem(STORED)) ?? {};
+
+/** What `GET access/me` says, and `canSignOut`. */
+export let me;
+
+export function basic(user, password) {
+  return `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${user}:${password}`)))}`;
+}
+
+function forget() {
+  sessionStorage.removeItem(STORED);
+  localStorage.removeItem(STORED);
+}
+
+/** Loads the page anew, so that nothing of this user stays in it. */
+function leave() {
+  forget();
+  location.reload();
+}
+
+async function enter(authorization) {
+  me = { ...await api.get('access/me', { authorization }), canSignOut: Boolean(authorization) };
+  authorize(authorization, leave);
+}
+
+/** Goes on as before, or as whoever the node takes the browser for. Leaves `me` undefined where one has to sign in. */
+export async function resume() {
+  try {
+    await enter(stored().authorization);
+  } catch (problem) {
+    if (problem.status !== 401) {
+      throw problem;
+    }
+    forget();
+  }
+}
+
+/**
+ * Trades the password for a token, which all tabs share. The password is never stored: where the node makes no token,
+ * as for users of an identity store, it serves until the page is left.
+ */
+export async function signInWithPassword(user, password) {
+  const asUser = { authorization: basic(user, password) };
+  await enter(asUser.authorization);
+  const signal = AbortSignal.timeout(TOKEN_PATIENCE_MILLIS);
+  const made = await api.post('access/tokens', TOKEN, { signal }).catch(() => undefined);
+  if (made) {
+    const authorization = `Bearer ${made.secret}`;
+    localStorage.setItem(STORED, JSON.stringify({ authorization, tokenId: made.token.id }));
+    // The list waits until this node knows the new token. What stays of older ones is tried again the next time.
+    await Promise.allSettled([deleteExpiredTokens(asUser)]);
+    authorize(authorization, leave);
+  }
+}
+
+async function deleteExpiredTokens(asUser) {
+  const { tokens } = await api.get('access/tokens', asUser);
+  const own = tokens.filter(token => token.owner === me.name && token.label === TOKEN.label);
+  const expired = own.filter(token => Date.parse(token.expiresAt) < Date.now());
+  await Promise.all(expired.map(token => api.delete(path`access/tokens/${token.id}`, asUser)));
+}
+
+/** Such a token may be good for years, so it is kept only for as long as the tab. */
+export async function signInWithToken(token) {
+  if (!/^[!-~]+$/.test(token)) {
+    throw new Error('a token is one word of ASCII; copy it again');
+  }
+  const authorization = `Bearer ${token}`;
+  await enter(authorization);
+  sessionStorage.setItem(STORED, JSON.stringify({ authorization }));
+}
+
+export async function signOut() {
+  const { tokenId } = stored();
+  forget();
+  if (tokenId) {
+    const signal = AbortSignal.timeout(TOKEN_PATIENCE_MILLIS);
+    await Promise.allSettled([api.delete(path`access/tokens/${tokenId}`, { signal })]);
+  }
+  leave();
+}

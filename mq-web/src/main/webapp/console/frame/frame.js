@@ -1,0 +1,67 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { me, signOut } from '../api/session.js';
+import { html } from '../ui/html.js';
+import { Icon, Text } from '../ui/parts.js';
+import { offeredPages, Page } from './pages.js';
+import { useRoute } from './router.js';
+
+const THEME = 'mq.theme';
+
+/** These bring dialogs and forms with them, which the first screen does not wait for. */
+const keys = () => import('./keys.js');
+
+export function restoreTheme() {
+  document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? '';
+}
+
+/** Switches between the system's choice and the other one. */
+function switchTheme() {
+  const other = matchMedia('(prefers-color-scheme: dark)').matches ? 'light' : 'dark';
+  localStorage.setItem(THEME, localStorage.getItem(THEME) === other ? '' : other);
+  restoreTheme();
+}
+
+export function Frame({ onSignIn }) {
+  const { segments: [name = 'overview', ...segments], query } = useRoute();
+  const main = useRef();
+  // As after any link, the reader begins at the top of what is new.
+  useLayoutEffect(() => {
+    main.current.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [name, segments[0]]);
+  useLayoutEffect(() => {
+    const listening = new AbortController();
+    keys().then(({ onKey }) => addEventListener('keydown', onKey, { signal: listening.signal }));
+    return () => listening.abort();
+  }, []);
+  return html`
+    <div class="frame">
+      <header class="side">
+        <button class="skip" onClick=${() => main.current.focus()}>Skip to the page</button>
+        <div class="brand"><img src="console/icon.svg" alt="" width="28" height="28" />mq</div>
+        <button class="find" aria-label="Search" onClick=${() => keys().then(({ find }) => find())}>
+          <${Icon} name="search" /><span>Search</span><kbd aria-hidden="true">/</kbd>
+        </button>
+        <nav aria-label="Pages">
+          ${offeredPages().map(page => html`
+            <a href="#/${page.name}" aria-current=${page.name === name ? 'page' : null}>
+              <${Icon} name=${page.name} />${page.label}
+            </a>`)}
+        </nav>
+        <${Tools} onSignIn=${onSignIn} />
+      </header>
+      <main ref=${main} tabindex="-1"><${Page} key=${name} name=${name} segments=${segments} query=${query} /></main>
+    </div>`;
+}
+
+const Tool = ({ icon, label, onClick }) => html`
+  <button class="quiet small" aria-label=${label} title=${label} onClick=${onClick}><${Icon} name=${icon} /></button>`;
+
+const Tools = ({ onSignIn }) => html`
+  <div class="tools">
+    ${me.name && html`<span class="user"><${Text} value=${me.name} /></span>`}
+    <${Tool} icon="theme" label="Dark or light" onClick=${switchTheme} />
+    <${Tool} icon="keys" label="Keys" onClick=${() => keys().then(({ listKeys }) => listKeys())} />
+    ${me.name && me.canSignOut && html`<button class="quiet small" onClick=${signOut}>Sign out</button>`}
+    ${!me.name && me.signIn === 'optional' && html`<button class="quiet small" onClick=${onSignIn}>Sign in</button>`}
+  </div>`;

@@ -1,0 +1,33 @@
+/**
+ * The console. `api` talks to the node, `ui` has the parts that pages are made of, `frame` is round every page, and
+ * `pages` has a folder for each, which is loaded when it is first shown.
+ */
+
+import { render } from 'preact';
+import { me, resume } from './api/session.js';
+import { Frame, restoreTheme } from './frame/frame.js';
+import { html } from './ui/html.js';
+import { Empty } from './ui/parts.js';
+
+const RETRY_MILLIS = 2000;
+
+const show = view => render(view, document.getElementById('console'));
+const showFrame = () => show(html`<${Frame} onSignIn=${showSignIn} />`);
+
+async function showSignIn() {
+  const { SignIn } = await import('./frame/sign-in.js');
+  show(html`<${SignIn} onDone=${showFrame} />`);
+}
+
+async function start() {
+  try {
+    await resume();
+    await (me ? showFrame() : showSignIn());
+  } catch (problem) {
+    show(html`<main><${Empty} title="Waiting for the node">${problem.message}<//></main>`);
+    setTimeout(start, RETRY_MILLIS);
+  }
+}
+
+restoreTheme();
+start();

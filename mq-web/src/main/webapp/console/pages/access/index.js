@@ -1,0 +1,33 @@
+import { mayOnCluster } from '../../api/rights.js';
+import { me } from '../../api/session.js';
+import { Opener } from '../../ui/dialog.js';
+import { html } from '../../ui/html.js';
+import { Heading, Notice, Tabs } from '../../ui/parts.js';
+import { Audit } from './audit.js';
+import { Quotas } from './quotas.js';
+import { Rules, Why } from './rules.js';
+import { Tokens } from './tokens.js';
+import { ChangePassword, Users } from './users.js';
+
+const TABS = [
+  { name: 'users', label: 'Users', view: Users },
+  { name: 'rules', label: 'Rules', view: Rules },
+  { name: 'tokens', label: 'Tokens', view: Tokens, isForAll: true },
+  { name: 'quotas', label: 'Quotas', view: Quotas },
+  { name: 'audit', label: 'Audit', view: Audit },
+];
+
+const OPEN = 'Whoever reaches this node may do everything. The command "mq secure" switches on TLS and sign-in.';
+
+export default function AccessPage({ segments: [tabName], query }) {
+  const tabs = TABS.filter(tab => tab.isForAll || mayOnCluster('administer'));
+  const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
+  return html`
+    <${Heading} title="Access">
+      <${Opener} dialog=${Why}>Check a right<//>
+      ${me.name && html`<${Opener} dialog=${ChangePassword}>Change my password<//>`}
+    <//>
+    ${me.signIn !== 'required' && html`<${Notice} text=${OPEN} />`}
+    <${Tabs} tabs=${tabs} base="#/access" current=${tab.name} />
+    <${tab.view} query=${query} />`;
+}

@@ -1,0 +1,75 @@
+import { api, path } from '../../api/client.js';
+import { basic, me } from '../../api/session.js';
+import { FormDialog, Opener } from '../../ui/dialog.js';
+import { Field } from '../../ui/form.js';
+import { html } from '../../ui/html.js';
+import { Text } from '../../ui/parts.js';
+import { buttons } from '../../ui/table.js';
+import { badges, DeleteButton, Entries, listOf } from './entries.js';
+
+const COLUMNS = [
+  { label: 'User', cell: user => html`<strong><${Text} value=${user.name} /></strong>` },
+  { label: 'Roles', cell: user => badges(user.roles) },
+  { label: 'Signs in by', look: 'minor', cell: user => (user.hasPassword ? 'Password' : 'Token or certificate') },
+  buttons(user => html`
+    <${Opener} class="small" aria-label="Edit ${user.name}" dialog=${EditUser} with=${{ user }}>Edit<//>
+    <${DeleteButton} what="user ${user.name}" target=${path`access/users/${user.name}`}>
+      Their password and tokens stop working, and their open calls end.
+    <//>`),
+];
+
+export const Users = () => html`
+  <${Entries} noun="user" columns=${COLUMNS} adding=${AddUser}
+      command="mq user add alice --role viewer" />`;
+
+const NewPassword = field => html`<${Field} name="password" type="password" autocomplete="new-password" ...${field} />`;
+
+const Roles = ({ roles = [] }) => html`
+  <${Field} name="roles" label="Roles" initial=${roles.join(', ')}
+      hint="Any of admin, operator, publisher, consumer, viewer, and those that rules name." />`;
+
+function AddUser() {
+  const add = user => api.post('access/users', { ...user, roles: listOf(user.roles) }).then(() => `Added ${user.name}`);
+  return html`
+    <${FormDialog} title="Add a user" submit="Add" action=${add}>
+      <${Field} name="name" label="Name" required />
+      <${NewPassword} label="Password" hint="None for a program that comes with a token or a certificate." />
+      <${Roles} />
+    <//>`;
+}
+
+function EditUser({ user }) {
+  async function save({ password, roles }) {
+    await api.patch(path`access/users/${user.name}`, { password, roles: listOf(roles) });
+    return `Saved ${user.name}`;
+  }
+  return html`
+    <${FormDialog} title="Edit ${user.name}" submit="Save" action=${save}>
+      <${Roles} roles=${user.roles} />
+      <${NewPassword} label="New password" hint="Empty to keep it. Tokens stay good, those of the console too." />
+    <//>`;
+}
+
+/** No token may change its owner's password or make another, so the console asks for the password again. */
+export const OwnPassword = () => html`
+  <${Field} name="current" label="Your password" type="password" autocomplete="current-password"
+      required=${me.canSignOut} />`;
+
+/** Options of a request, for what was typed into {@link OwnPassword}. */
+export const withPassword = current => ({ authorization: current && basic(me.name, current) });
+
+export function ChangePassword() {
+  async function change({ current, password, again }) {
+    if (password !== again) {
+      throw new Error('the two new passwords differ; type them again');
+    }
+    await api.patch(path`access/users/${me.name}`, { password }, withPassword(current));
+    return 'Changed your password';
+  }
+  return html`
+    <${FormDialog} title="Change my password" submit="Change" action=${change}>
+      <${OwnPassword} />
+      <${NewPassword} label="New password" required />
+      <${NewPassword} name="again" label="New password again" required />
+    <//>`;
+}

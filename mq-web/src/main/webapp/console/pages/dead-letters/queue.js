@@ -1,0 +1,89 @@
+import { useRef } from 'preact/hooks';
+import { path, withQuery } from '../../api/client.js';
+import { SELDOM_MILLIS, usePolled } from '../../api/polling.js';
+import { useRights } from '../../api/rights.js';
+import { go, link, linkWith } from '../../frame/router.js';
+import { Opener } from '../../ui/dialog.js';
+import { deadLettersAt } from '../../ui/figures.js';
+import { count, time, words } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card, Empty, Heading, Loaded, Text } from '../../ui/parts.js';
+import { buttons, figure, Table } from '../../ui/table.js';
+import { QueuedMessages, queuePath } from '../messages/queued.js';
+import { Discard, Redrive, RedriveProgress } from './redrive.js';
+
+const NONE = { dead: 0, parked: 0, redrive: { state: 'none' } };
+
+/** The dead and parked messages of one group in one topic. */
+export function Queue({ group, topic, query }) {
+  const polled = usePolled(path`groups/${group}`);
+  const may = useRights({ topic, group });
+  return html`
+    <${Heading} title="${group} in ${topic}" parent=${{ label: 'Dead letters', href: '#/dead-letters' }}>
+      <a class="button" href=${link`groups/${group}`}>Group</a>
+      <a class="button" href=${link`topics/${topic}`}>Topic</a>
+    <//>
+    <${Loaded} from=${{ ...polled, data: may && polled.data }}>${({ topics }) => html`
+      <${Letters} group=${group} topic=${topic} may=${may} query=${query}
+          figures=${topics.find(each => each.topic === topic) ?? NONE} />`}
+    <//>`;
+}
+
+function Letters({ group, topic, figures, may, query }) {
+  const { current: firstState } = useRef(figures.dead === 0 && figures.parked > 0 ? 'parked' : 'dead');
+  const queue = { group, topic, state: query.state ?? firstState };
+  const total = figures[queue.state];
+  const all = figures.dead + figures.parked;
+  const mayChange = may('group', 'seek');
+  const actions = (which, number, label) => Object.entries({ Redrive, Discard }).map(([verb, dialog]) => html`
+    <${Opener} class="small" aria-label="${verb} ${label}" dialog=${dialog} with=${{ queue, which, number }}>
+      ${verb}
+    <//>`);
+  return html`
+    <div class="bar">
+      <div class="segments">
+        ${['dead', 'parked'].map(state => html`
+          <button aria-pressed=${state === queue.state} onClick=${() => go(deadLettersAt({ ...queue, state }))}>
+            ${words(state)} (${count(figures[state])})
+          </button>`)}
+      </div>
+      ${mayChange && total > 0 && html`
+        <div class="actions">
+          <${Opener} dialog=${Discard} with=${{ queue, number: total }}>Discard all<//>
+          <${Opener} class="primary" dialog=${Redrive} with=${{ queue, number: all }}>Redrive all<//>
+        </div>`}
+    </div>
+    <${RedriveProgress} queue=${queue} job=${figures.redrive} mayChange=${mayChange} />
+    ${!total && html`<${Card}><${Empty} title="No ${queue.state} messages" /><//>`}
+    ${total > 0 && (may('topic', 'consume') ? html`
+      <${Reasons} queue=${queue} query=${query} actions=${mayChange && queue.state === 'dead' && actions} />
+      <${QueuedMessages} key=${queue.state} queue=${queue} total=${total} query=${query}
+          actions=${mayChange && ((messages, label) => actions({ messages }, messages.length, label))}
+          mayEdit=${mayChange && may('topic', 'publish')} />
+    ` : html`<${Card}><${Empty} title="You may not read these messages">That takes consume on the topic.<//><//>`)}`;
+}
+
+function Reasons({ queue, query, actions }) {
+  const polled = usePolled(withQuery(`${queuePath(queue)}/reasons`, { state: queue.state }), SELDOM_MILLIS);
+  const filterBy = ({ cause, reason }) => linkWith({ cause, reason, page: '', message: '' });
+  const columns = [
+    {
+      label: 'Reason',
+      cell: row => html`<a href=${filterBy(row)}><${Text} value=${row.reason || 'No reason given'} /></a>`,
+    },
+    { label: 'Cause', look: 'minor muted', cell: row => words(row.cause ?? '–') },
+    { label: 'Last', look: 'minor muted', cell: row => time(row.lastAt) },
+    figure('Messages', 'count', count),
+    actions && buttons(({ cause, reason, count: number }) => actions({ cause, reason }, number, `these ${number}`)),
+  ];
+  return html`
+    <${Card} title="By reason" aside=${query.cause && html`<a href=${filterBy({})}>Show all reasons</a>`}>
+      <${Loaded} from=${polled}>${({ reasons, other }) => html`
+        <div class="reasons">
+          <${Table} label="Reasons" columns=${columns} rows=${reasons} rowKey=${row => `${row.cause}/${row.reason}`}
+              isCurrent=${row => query.cause && row.cause === query.cause && row.reason === (query.reason ?? '')} />
+        </div>
+        ${other > 0 && html`<p class="bar muted">${count(other)} more have other reasons.</p>`}`}
+      <//>
+    <//>`;
+}

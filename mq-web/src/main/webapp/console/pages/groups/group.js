@@ -1,0 +1,44 @@
+import { path } from '../../api/client.js';
+import { usePolled } from '../../api/polling.js';
+import { mayOnSome, useRights } from '../../api/rights.js';
+import { link } from '../../frame/router.js';
+import { Opener } from '../../ui/dialog.js';
+import { stateOf } from '../../ui/figures.js';
+import { words } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Badge, Heading, Loaded, Notice, Tabs } from '../../ui/parts.js';
+import { OpenMessages, Why } from './delivery.js';
+import { Members, Progress } from './progress.js';
+import { Seek } from './seek.js';
+import { Settings } from './settings.js';
+
+function tabsOf(group, topics) {
+  const mayRead = topics.length > 0 && mayOnSome('topic', 'consume');
+  return [
+    { name: 'progress', label: 'Progress', view: Progress },
+    { name: 'members', label: `Members (${group.members.length})`, view: Members },
+    mayRead && group.ackMode === 'QUEUE' && { name: 'messages', label: 'Open messages', view: OpenMessages },
+    mayRead && { name: 'why', label: 'Why not delivered?', view: Why },
+    { name: 'settings', label: 'Settings', view: Settings },
+  ].filter(Boolean);
+}
+
+export function Group({ name, tabName, query }) {
+  const polled = usePolled(path`groups/${name}`);
+  const may = useRights({ group: name });
+  const group = may && polled.data;
+  const topics = group && [...new Set([...group.partitions, ...group.topics].map(each => each.topic))];
+  const tabs = group ? tabsOf(group, topics) : [];
+  const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
+  return html`
+    <${Heading} title=${name} parent=${{ label: 'Groups', href: '#/groups' }}
+        badge=${group && html`${stateOf(group)}<${Badge}>${words(group.ackMode)}<//>`}>
+      ${group && may('group', 'seek') && html`
+        <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
+    <//>
+    <${Loaded} from=${{ ...polled, data: group }}>${() => html`
+      ${group.problems.map(problem => html`<${Notice} text=${problem} />`)}
+      <${Tabs} tabs=${tabs} base=${link`groups/${name}`} current=${tab.name} />
+      <${tab.view} name=${name} group=${group} topics=${topics} may=${may} query=${query} />`}
+    <//>`;
+}

@@ -1,0 +1,70 @@
+import { withQuery } from '../../api/client.js';
+import { mayOnSome } from '../../api/rights.js';
+import { link } from '../../frame/router.js';
+import { Charts } from '../../ui/chart.js';
+import { deadLink, lagOf, lagTimeOf, quiet, topicLink } from '../../ui/figures.js';
+import { count, span, time } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card, Empty, Text } from '../../ui/parts.js';
+import { buttons, figure, Table } from '../../ui/table.js';
+
+const CHARTS = {
+  lag: { title: 'Lag', unit: 'messages' },
+  lagSeconds: { title: 'Behind by', format: span, tone: 'warning' },
+  consumedPerSecond: { title: 'Consumed', unit: 'per second', tone: 'good' },
+};
+
+const TOPIC = { label: 'Topic', look: 'short', cell: row => topicLink(row.topic) };
+
+const consume = (name, [topic = 'TOPIC']) => `mq consume ${topic} --group ${name}`;
+
+const queueColumns = group => [
+  TOPIC,
+  figure('Ready', 'ready', quiet(count)),
+  figure('Leased', 'leased', quiet(count)),
+  figure('Delayed', 'delayed', quiet(count)),
+  figure('Blocked', 'blocked', quiet(count)),
+  figure('Parked', 'parked', (parked, { topic }) => deadLink(parked, { group, topic, state: 'parked' })),
+  figure('Dead', 'dead', (dead, { topic }) => deadLink(dead, { group, topic })),
+  figure('Expired', 'expired', quiet(count)),
+  figure('Acknowledged', 'acknowledged', quiet(count)),
+];
+
+const whyLink = group => ({ topic, partition, committedOffset, endOffset, lag }) => lag > 0 && html`
+  <a href=${withQuery(link`groups/${group}/why`, { topic, partition, offset: committedOffset ?? endOffset - lag })}>
+    Why?
+  </a>`;
+
+const partitionColumns = group => [
+  TOPIC,
+  figure('Partition', 'partition', count),
+  figure('Committed', 'committedOffset', count, 'minor'),
+  figure('End', 'endOffset', count, 'minor'),
+  { label: 'Lag', look: 'number', cell: lagOf },
+  { label: 'Behind by', look: 'number', cell: lagTimeOf },
+  { label: 'Member', look: 'minor short muted', cell: row => html`<${Text} value=${row.consumerId ?? '–'} />` },
+  mayOnSome('topic', 'consume') && buttons(whyLink(group)),
+];
+
+export const Progress = ({ name, group, topics }) => html`
+  <${Charts} subject=${{ group: name }} latest=${group} charts=${CHARTS} />
+  ${group.topics.length > 0 && html`
+    <${Card} title="Queues"><${Table} label="Queues" columns=${queueColumns(name)} rows=${group.topics} /><//>`}
+  <${Card} title="Partitions">
+    <${Table} label="Partitions" columns=${partitionColumns(name)} rows=${group.partitions}
+        empty=${html`<${Empty} title="It has read nothing yet" command=${consume(name, topics)} />`} />
+  <//>`;
+
+const MEMBER_COLUMNS = [
+  { label: 'Member', cell: member => html`<${Text} value=${member.consumerId} />` },
+  { label: 'Client', cell: member => html`<${Text} value=${member.client} />` },
+  TOPIC,
+  { label: 'Partitions', look: 'prose', cell: member => member.partitions.join(', ') || '–' },
+  { label: 'Joined', look: 'muted', cell: member => time(member.joinedAt) },
+];
+
+export const Members = ({ name, group, topics }) => html`
+  <${Card}>
+    <${Table} label="Members" columns=${MEMBER_COLUMNS} rows=${group.members}
+        empty=${html`<${Empty} title="Nobody is connected" command=${consume(name, topics)} />`} />
+  <//>`;

@@ -1,0 +1,74 @@
+import { useRef, useState } from 'preact/hooks';
+import { api, path } from '../../api/client.js';
+import { FormDialog } from '../../ui/dialog.js';
+import { Field } from '../../ui/form.js';
+import { count, plural, readTime, time } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Notice } from '../../ui/parts.js';
+import { figure, Table } from '../../ui/table.js';
+
+const POSITIONS = [['earliest', 'The beginning'], ['latest', 'The end'], ['time', 'A time'], ['offset', 'An offset']];
+
+const stepOf = ({ offset, offsetBefore = offset }) => offset - offsetBefore;
+const signed = step => (step > 0 ? '+' : '') + count(step);
+
+const COLUMNS = [
+  { label: 'Topic', look: 'short', cell: row => row.topic },
+  figure('Partition', 'partition', count),
+  figure('From', 'offsetBefore', count),
+  figure('To', 'offset', count),
+  { label: 'Change', look: 'number minor', cell: row => signed(stepOf(row)) },
+  { label: 'Lag then', look: 'number minor', cell: row => count(row.endOffset - row.offset) },
+];
+
+function requestOf({ to, time: when, ...rest }) {
+  if (to === 'time') {
+    return { ...rest, time: readTime(when) };
+  }
+  return to === 'offset' ? rest : { ...rest, to };
+}
+
+/** Moves a group only after a dry run, and by the very request whose outcome is shown. */
+export function Seek({ name, topics }) {
+  const [topic, setTopic] = useState(topics.length === 1 ? topics[0] : '');
+  const [to, setTo] = useState(POSITIONS[0][0]);
+  const [plan, setPlan] = useState();
+  const tried = useRef();
+  const target = path`groups/${name}/seek`;
+  async function dryRun(values) {
+    const request = requestOf(values.topic ? values : { ...values, allTopics: true });
+    tried.current = request;
+    const { partitions } = await api.post(target, { ...request, dryRun: true });
+    setPlan(tried.current === request ? { request, partitions } : undefined);
+  }
+  function forget() {
+    tried.current = undefined;
+    setPlan();
+  }
+  async function move() {
+    const { partitions } = await api.post(target, plan.request);
+    return `Moved ${name} in ${plural(partitions.length, 'partition')}`;
+  }
+  const choices = topics.length > 0 ? [['', 'All its topics'], ...topics.map(each => [each])] : undefined;
+  return html`
+    <${FormDialog} title="Seek ${name}" onInput=${forget}
+        ...${plan ? { submit: 'Move group', action: move } : { submit: 'Dry run', action: dryRun, onDone: null }}>
+      <div class="fields">
+        <${Field} name="topic" label="Topic" initial=${topic} options=${choices} onValue=${setTopic}
+            required=${!choices || to === 'offset'} />
+        <${Field} name="partition" label="Partition" placeholder="All" inputmode="numeric" disabled=${!topic} />
+        <${Field} name="to" label="Go on at" options=${POSITIONS} onValue=${setTo} />
+        ${to === 'time' && html`<${Field} name="time" label="Time" required hint="15m ago, or ${time(Date.now())}" />`}
+        ${to === 'offset' && html`<${Field} name="offset" label="Offset" required inputmode="numeric" />`}
+      </div>
+      ${plan && html`<${Plan} partitions=${plan.partitions} />`}
+    <//>`;
+}
+
+function Plan({ partitions }) {
+  const total = sign => partitions.reduce((sum, partition) => sum + Math.max(0, sign * stepOf(partition)), 0);
+  const outcome = `It would read ${plural(total(-1), 'message')} again and pass over ${count(total(1))}.`;
+  return html`
+    <${Table} label="What would change" columns=${COLUMNS} rows=${partitions} />
+    <${Notice} text="Nothing has changed yet. ${outcome}" />`;
+}

@@ -1,0 +1,78 @@
+import { api, path, withQuery } from '../../api/client.js';
+import { go, link } from '../../frame/router.js';
+import { Confirmation, FormDialog, Opener } from '../../ui/dialog.js';
+import { Field } from '../../ui/form.js';
+import { plural, time } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card } from '../../ui/parts.js';
+import { SettingsCard } from '../../ui/settings.js';
+
+const KIND = {
+  name: 'ackMode',
+  label: 'Kind',
+  options: [['LOG', 'Log'], ['QUEUE', 'Queue']],
+  hint: 'A log commits offsets; a queue settles each message, and cannot become a log.',
+};
+
+const FILTER = { name: 'filter', label: 'Filter', mayBeEmpty: true, hint: "A selector, such as region = 'eu'." };
+
+const OF_A_QUEUE = [
+  FILTER,
+  { name: 'lease', label: 'Lease', hint: 'How long a consumer has for a message.' },
+  { name: 'maxAttempts', label: 'Attempts', hint: 'How often a message may fail.' },
+  {
+    name: 'afterLastAttempt',
+    label: 'After the last attempt',
+    options: [['dead_letter', 'Dead letter'], ['park_key', 'Park its key']],
+    hint: 'A parked key waits, in order.',
+  },
+  { name: 'backoff', label: 'Backoff', hint: 'The first wait after a failure. It doubles.' },
+  { name: 'backoffMax', label: 'Longest backoff', hint: 'Where the doubling ends.' },
+  { name: 'brakePercent', label: 'Brake', hint: 'A partition pauses when more percent than this die.' },
+  { name: 'prefetch', label: 'Prefetch', hint: 'Unsettled messages of each subscriber.' },
+];
+
+export const maySet = may => may('group', 'consume') || may('group', 'seek');
+
+export function CreateGroup() {
+  async function create({ name: typed, ackMode }) {
+    const name = typed.trim();
+    // The same request would turn a log that is there into a queue, for good.
+    const { groups } = await api.get(withQuery('groups', { prefix: name, pageSize: 1 }));
+    if (groups.includes(name)) {
+      throw new Error(`there is a group ${name} already; take another name`);
+    }
+    await api.put(path`groups/${name}`, { ackMode });
+    go(link`groups/${name}/settings`);
+    return `Created group ${name}`;
+  }
+  return html`
+    <${FormDialog} title="Create a group" submit="Create" action=${create}>
+      <${Field} name="name" label="Name" required />
+      <${Field} ...${KIND} />
+    <//>`;
+}
+
+export const Settings = ({ name, group, may }) => html`
+  <${SettingsCard} settings=${group.ackMode === 'QUEUE' ? OF_A_QUEUE : [FILTER, KIND]} values=${group.settings}
+      save=${maySet(may) && (changes => api.patch(path`groups/${name}`, changes))} />
+  <${Card}>
+    <div class="bar">
+      <span class="muted">Created ${time(group.createdAt)}</span>
+      ${may('group', 'delete') && html`
+        <${Opener} class="toned critical" dialog=${Delete} with=${{ name, group }}>Delete group<//>`}
+    </div>
+  <//>`;
+
+function Delete({ name, group }) {
+  async function remove() {
+    await api.delete(path`groups/${name}`);
+    go('#/groups');
+    return `Deleted group ${name}`;
+  }
+  return html`
+    <${Confirmation} title="Delete ${name}?" submit="Delete" name=${name} action=${remove}>
+      It forgets its settings and its progress in ${plural(group.partitions.length, 'partition')}. The messages stay in
+      their topics.
+    <//>`;
+}

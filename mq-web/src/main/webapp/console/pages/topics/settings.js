@@ -1,0 +1,90 @@
+import { api, path } from '../../api/client.js';
+import { mayOnCluster } from '../../api/rights.js';
+import { go, link } from '../../frame/router.js';
+import { Confirmation, Dialog, FormDialog, openDialog, Opener } from '../../ui/dialog.js';
+import { Field } from '../../ui/form.js';
+import { bytes, plural, time } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card, Facts } from '../../ui/parts.js';
+import { SettingFields, SettingsCard } from '../../ui/settings.js';
+
+const YES_OR_NO = [['true', 'Yes'], ['false', 'No']];
+
+const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: 'Can grow, but not shrink. Keys then move.' };
+
+const CONFIG = [
+  { name: 'retention', label: 'Retention', hint: 'How long messages are kept: 7d, 12h or forever.' },
+  { name: 'retentionBytes', label: 'Retention in bytes', hint: 'For each partition; 0 for no limit.' },
+  { name: 'ttl', label: 'Time to live', hint: 'How long a message is delivered: 1h or forever.' },
+  { name: 'messageBytesMax', label: 'Largest message', hint: 'Bytes of key, payload and headers.' },
+  { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
+  { name: 'validateCompressed', label: 'Validate compressed', options: YES_OR_NO, hint: 'Looks into each batch.' },
+];
+
+export function CreateTopic() {
+  async function create({ name, partitions, ...config }) {
+    const topic = await api.post('topics', { name: name.trim(), partitions, config });
+    go(link`topics/${topic.name}`);
+    return `Topic ${topic.name} is ready`;
+  }
+  return html`
+    <${FormDialog} title="Create a topic" submit="Create" action=${create}>
+      <div class="fields">
+        <${Field} name="name" label="Name" required hint="Letters, digits, dots, dashes, underscores." />
+        <${Field} ...${PARTITIONS} placeholder="1" />
+      </div>
+      <details><summary>More settings</summary><${SettingFields} settings=${CONFIG} /></details>
+    <//>`;
+}
+
+export function Settings({ topic, may }) {
+  const save = ({ partitions, ...config }) => api.patch(path`topics/${topic.name}`, { partitions, config });
+  return html`
+    <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save}
+        values=${{ partitions: topic.partitions.length, ...topic.config }} />
+    <${Card}>
+      <div class="bar">
+        <span class="muted">Created ${time(topic.createdAt)}</span>
+        ${may('topic', 'delete') && html`
+          <div class="actions">
+            ${mayOnCluster('alter') && html`<${Opener} dialog=${Shred} with=${topic}>Shred topic<//>`}
+            <${Opener} class="toned critical" dialog=${Delete} with=${topic}>Delete topic<//>
+          </div>`}
+      </div>
+    <//>`;
+}
+
+function Delete({ name, messages, bytes: size }) {
+  async function remove() {
+    await api.delete(path`topics/${name}`);
+    go('#/topics');
+    return `Deleted topic ${name}`;
+  }
+  return html`
+    <${Confirmation} title="Delete ${name}?" submit="Delete" name=${name} action=${remove}>
+      This deletes ${plural(messages, 'message')} (${bytes(size)}) for good.
+    <//>`;
+}
+
+function Shred({ name, messages }) {
+  async function shred() {
+    openDialog(Shredded, await api.post(path`topics/${name}/shred`));
+    return `Shredded topic ${name}`;
+  }
+  return html`
+    <${Confirmation} title="Shred ${name}?" submit="Shred" name=${name} action=${shred}>
+      This deletes ${plural(messages, 'message')} and the keys that they are encrypted with. Copies of the data stay
+      readable until you destroy the master keys that are named afterwards.
+    <//>`;
+}
+
+const Shredded = ({ topic, masterKey, destroy, complete }) => html`
+  <${Dialog} title="Destroy the keys of ${topic}">
+    <p>The topic is deleted, and master key ${masterKey} is in use now. Older copies of the topic open with:</p>
+    <${Facts} of=${Object.fromEntries(destroy.map(key => [key.name, `line ${key.line} of the key file`]))} />
+    ${!complete && html`<p>Other topics still need them: wait until mq_encryption_former_keys is 0 on all nodes.</p>`}
+    <p>
+      On each node in turn, take these keys out of the file, take "spare" off the key in use, and restart the node. Then
+      make a new backup, and destroy all copies of these keys and of older ones.
+    </p>
+  <//>`;

@@ -1,0 +1,66 @@
+import { path } from '../../api/client.js';
+import { usePolled } from '../../api/polling.js';
+import { useRights } from '../../api/rights.js';
+import { link } from '../../frame/router.js';
+import { Charts } from '../../ui/chart.js';
+import { Opener } from '../../ui/dialog.js';
+import { bytes, compact, count } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card, Facts, Heading, Loaded, Tabs } from '../../ui/parts.js';
+import { figure, Table } from '../../ui/table.js';
+import { GroupList } from '../groups/list.js';
+import { Browser } from './browser.js';
+import { Publish } from './publish.js';
+import { Settings } from './settings.js';
+import { Tail } from './tail.js';
+
+const TABS = [
+  { name: 'messages', label: 'Messages', view: Browser, needs: 'consume' },
+  { name: 'tail', label: 'Tail', view: Tail, needs: 'consume' },
+  { name: 'traffic', label: 'Traffic', view: Traffic },
+  { name: 'groups', label: 'Groups', view: GroupList },
+  { name: 'settings', label: 'Settings', view: Settings },
+];
+
+export function Topic({ name, tabName, query }) {
+  const polled = usePolled(path`topics/${name}`);
+  const may = useRights({ topic: name });
+  const tabs = TABS.filter(({ needs }) => !needs || may?.('topic', needs));
+  const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
+  return html`
+    <${Heading} title=${name} parent=${{ label: 'Topics', href: '#/topics' }}>
+      ${polled.data && may?.('topic', 'publish') && html`
+        <${Opener} class="primary" dialog=${Publish} with=${{ topic: name }}>Publish<//>`}
+    <//>
+    <${Loaded} from=${{ ...polled, data: may && polled.data }}>${topic => html`
+      <${Facts} look="figures" of=${{
+        'Messages': count(topic.messages),
+        'Size': bytes(topic.bytes),
+        'Partitions': count(topic.partitions.length),
+        'In/s': compact(topic.publishedPerSecond),
+        'Out/s': compact(topic.deliveredPerSecond),
+        'Scheduled': count(topic.scheduled),
+      }} />
+      <${Tabs} tabs=${tabs} base=${link`topics/${name}`} current=${tab.name} />
+      <${tab.view} topic=${topic} may=${may} query=${query} />`}
+    <//>`;
+}
+
+function Traffic({ topic }) {
+  const largest = Math.max(1, ...topic.partitions.map(partition => partition.bytes));
+  const columns = [
+    { label: 'Partition', cell: row => row.partition },
+    figure('Oldest offset', 'startOffset', count, 'minor'),
+    figure('Next offset', 'endOffset', count, 'minor'),
+    figure('Messages', 'endOffset', (end, { startOffset }) => count(end - startOffset)),
+    figure('Size', 'bytes', bytes),
+    {
+      label: 'Beside the largest',
+      look: 'minor gauge',
+      cell: row => html`<progress aria-label="Size" max=${largest} value=${row.bytes} />`,
+    },
+  ];
+  return html`
+    <${Charts} subject=${{ topic: topic.name }} latest=${topic} />
+    <${Card} title="Partitions"><${Table} label="Partitions" columns=${columns} rows=${topic.partitions} /><//>`;
+}

@@ -1,0 +1,89 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { refresh } from '../api/polling.js';
+import { html } from './html.js';
+import { Failure } from './parts.js';
+import { toast } from './toast.js';
+
+/** What is filled in, by name. Numbers stay text: the node reads them, and says what is wrong with them. */
+const valuesOf = form => Object.fromEntries([...new FormData(form)].filter(([, value]) => value !== ''));
+
+/** The button may mean something else by then, as after a dry run. */
+const ignoreSecondClick = event => event.detail > 1 && event.preventDefault();
+
+function report(outcome) {
+  if (outcome) {
+    toast(outcome);
+    refresh();
+  }
+}
+
+/**
+ * `action` gets the values, and may resolve to a sentence that says what it has done. What it rejects with is shown,
+ * and the form keeps what was typed.
+ */
+export function Form({ action, submit, tone = 'primary', onDone, onCancel, onInput, children }) {
+  const [{ isBusy, problem }, setState] = useState({});
+  async function send(event) {
+    event.preventDefault();
+    const form = event.currentTarget;
+    if (isBusy) {
+      return;
+    }
+    setState({ isBusy: true });
+    try {
+      const done = await action(valuesOf(form));
+      setState({});
+      onDone?.();
+      report(done);
+    } catch (failure) {
+      setState({ problem: failure });
+      form.elements.namedItem(failure.field?.split('.').at(-1))?.focus?.();
+    }
+  }
+  return html`
+    <form class="form" onSubmit=${send} onInput=${onInput} aria-busy=${isBusy}>
+      ${children}
+      <${Failure} problem=${problem} />
+      <div class="actions">
+        ${onCancel && html`<button type="button" onClick=${onCancel}>Cancel</button>`}
+        <button type="submit" class=${tone} aria-disabled=${isBusy} onClick=${ignoreSecondClick}>${submit}</button>
+      </div>
+    </form>`;
+}
+
+let fields = 0;
+
+/** An input; with `rows` a text area, and with `options`, which are pairs of value and label, a choice. */
+export function Field({ label, hint, initial, options, onValue, ...attributes }) {
+  const [id] = useState(() => `field-${fields++}`);
+  const given = String(initial ?? options?.[0]?.[0] ?? '');
+  const [value, setValue] = useState(given);
+  useLayoutEffect(() => setValue(given), [given]);
+  function onInput({ target }) {
+    setValue(target.value);
+    onValue?.(target.value);
+  }
+  const text = attributes.rows ? 'textarea' : 'input';
+  return html`
+    <div class="field">
+      <label for=${id}>${label}</label>
+      <${options ? 'select' : text} id=${id} value=${value} onInput=${onInput}
+          aria-describedby=${hint && `${id}-hint`} autocomplete="off" autocapitalize="off" spellcheck=${false}
+          ...${attributes}>
+        ${options?.map(([each, shown = each]) => html`<option value=${each}>${shown}</option>`)}
+      <//>
+      ${hint && html`<small id="${id}-hint">${hint}</small>`}
+    </div>`;
+}
+
+/** A button that acts without a question. `action` is like that of a form. */
+export function ActionButton({ action, children, ...attributes }) {
+  const [isBusy, setBusy] = useState(false);
+  async function act() {
+    setBusy(true);
+    report(await action().catch(problem => `Failed: ${problem.message}`));
+    setBusy(false);
+  }
+  return html`
+    <button type="button" onClick=${isBusy ? null : act} aria-disabled=${isBusy} ...${attributes}>${children}</button>`;
+}

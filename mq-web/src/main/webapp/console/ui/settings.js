@@ -1,0 +1,59 @@
+/** Settings of a topic or group. Each is described by the properties of its field, and by `mayBeEmpty`. */
+
+import { FormDialog, Opener } from './dialog.js';
+import { Field } from './form.js';
+import { html } from './html.js';
+import { Card, Text } from './parts.js';
+import { Table } from './table.js';
+
+const unset = setting => (setting.mayBeEmpty ? 'None' : 'Default');
+
+function SettingField({ setting, value }) {
+  const { name, label, hint, options, mayBeEmpty } = setting;
+  // The node has no way back from a value to the default.
+  const isRequired = value !== undefined && !mayBeEmpty;
+  const choices = options && !isRequired ? [['', unset(setting)], ...options] : options;
+  return html`
+    <${Field} name=${name} label=${label} hint=${hint} options=${choices} initial=${value} required=${isRequired}
+        placeholder=${isRequired ? null : unset(setting)} />`;
+}
+
+export const SettingFields = ({ settings, values = {} }) => html`
+  <div class="fields">
+    ${settings.map(setting => html`<${SettingField} setting=${setting} value=${values[setting.name]} />`)}
+  </div>`;
+
+/** Sends only what was changed, so that it undoes nothing that somebody else has set meanwhile. */
+function Edit({ settings, values, save }) {
+  async function saveChanges(typed) {
+    const all = settings.map(({ name }) => [name, typed[name] ?? '']);
+    const changes = all.filter(([name, value]) => value !== String(values[name] ?? ''));
+    if (changes.length === 0) {
+      return 'Nothing was changed';
+    }
+    await save(Object.fromEntries(changes));
+    return 'Saved the settings';
+  }
+  return html`
+    <${FormDialog} title="Edit settings" submit="Save" action=${saveChanges}>
+      <${SettingFields} settings=${settings} values=${values} />
+    <//>`;
+}
+
+/** Without `save`, they can only be read. */
+export function SettingsCard({ settings, values, save }) {
+  function shown(setting) {
+    const value = String(values[setting.name] ?? '');
+    return value
+      ? html`<strong><${Text} value=${new Map(setting.options).get(value) ?? value} /></strong>`
+      : html`<span class="muted">${unset(setting)}</span>`;
+  }
+  const columns = [
+    { label: 'Setting', cell: setting => setting.label },
+    { label: 'Value', look: 'prose', cell: shown },
+    { label: 'Meaning', look: 'minor muted prose', cell: setting => setting.hint },
+  ];
+  const edit = save && html`<${Opener} dialog=${Edit} with=${{ settings, values, save }}>Edit settings<//>`;
+  return html`
+    <${Card} title="Settings" aside=${edit}><${Table} label="Settings" columns=${columns} rows=${settings} /><//>`;
+}
