@@ -16,7 +16,7 @@
   <properties>
     <!-- That of Payara Micro. -->
     <jersey.version>3.1.11</jersey.version>
-    <preact.version>10.27.2</preact.version>
+    <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <console.libraries>${project.build.directory}/console-libraries</console.libraries>
@@ -140,7 +140,7 @@
                   </fileMappers>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
+                  <groupId>org.mvnpm</groupId>
                   <artifactId>htm</artifactId>
                   <version>${htm.version}</version>
                   <includes>**/LICENSE,**/htm.module.js</includes>

@@ -158,7 +158,7 @@ final class Browser implements AutoCloseable {
     /** Holds the page against axe-core and the screen's width, and leaves its picture in {@code target/console}. */
     Browser check(String name) throws IOException {
         if (run("return typeof axe").equals("undefined")) {
-            driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("AXE")));
+            driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("/axe.min.js")));
         }
         eventually(() -> assertThat(strings("return probe.flaws()")).as("%s at %s", name, look).isEmpty());
         Path picture = Files.createDirectories(PICTURES).resolve("%s-%s.png".formatted(name, look));
