@@ -6,7 +6,7 @@ const STORED = `mq.session:${location.pathname}`;
 const TOKEN = { label: 'console', expiresIn: '12h' };
 
 /** A cluster without a leader makes no token, and that is when its console is needed most. */
-const TOKEN_PATIENCE_MILLIS = 5000;
+const TOKEN_PATIENCE_MILLIS = 10_000;
 
 const stored = () => JSON.parse(sessionStorage.getItem(STORED) ?? localStorage.getItem(STORED)) ?? {};
 

@@ -1,10 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useHistory } from '../api/history.js';
-import { clock, compact, time } from './format.js';
+import { clock, compact, span, time } from './format.js';
 import { html } from './html.js';
 
 const HEIGHT = 170;
 const SPAN_SECONDS_MIN = 60;
+const ROUND_SECONDS = [1, 60, 3600, 86_400, 8_640_000].flatMap(unit => [1, 2, 5, 10, 20].map(n => n * unit));
 
 function options(element, format, onPoint) {
   // A canvas knows no style sheet, so it is told the element's colours each time that it draws.
@@ -23,7 +24,13 @@ function options(element, format, onPoint) {
     },
     axes: [
       { ...axis, size: 26, space: 80, grid: { show: false }, values: times },
-      { ...axis, size: 56, grid: { stroke: () => style.borderColor, width: 1 }, values: (_, all) => all.map(format) },
+      {
+        ...axis,
+        ...(format === span && { incrs: ROUND_SECONDS }),
+        size: 52,
+        grid: { stroke: () => style.borderColor, width: 1 },
+        values: (_plot, ticks) => ticks.map(format),
+      },
     ],
     series: [{}, {
       width: 2,
@@ -75,7 +82,6 @@ export function Charts({ subject, latest, charts = RATES }) {
       <div class="columns">
         ${Object.entries(charts).map(([name, chart]) => html`<${Chart} ...${chart} ...${history.of(name)} />`)}
       </div>
-      <small>The node keeps an hour of these figures, and loses them at a restart. It started ${time(history.since)}.
-      </small>
+      <small>Up to an hour, kept in memory since the node started at ${time(history.since)}.</small>
     </div>`;
 }

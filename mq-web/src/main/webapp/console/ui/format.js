@@ -13,6 +13,7 @@ export const count = orDash(value => value.toLocaleString('en-US'));
 export const compact = orDash(value => scaled(value, 1000, ['', 'k', 'M', 'G']));
 export const bytes = orDash(value => scaled(value, 1024, [' B', ' KiB', ' MiB', ' GiB', ' TiB']));
 export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
+export const share = (all, counts) => `${all.filter(counts).length} of ${all.length}`;
 export const sentence = text => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Makes `Attempts exhausted` of `attempts_exhausted`. */

@@ -23,7 +23,7 @@ const COLUMNS = [
   { label: 'Owner', cell: token => html`<${Text} value=${token.owner} />` },
   { label: 'Good for', look: 'minor prose', cell: token => token.limits.join('; ') || 'All that its owner may do' },
   { label: 'Created', look: 'minor', cell: token => time(token.createdAt) },
-  { label: 'Expires', cell: end },
+  { label: 'Expires', look: 'minor', cell: end },
   buttons(token => html`
     <${Opener} class="small" aria-label="Delete token ${token.label}" dialog=${DeleteToken} with=${token}>Delete<//>`),
 ];

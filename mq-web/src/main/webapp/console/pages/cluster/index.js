@@ -2,9 +2,9 @@ import { usePolled } from '../../api/polling.js';
 import { mayOnCluster } from '../../api/rights.js';
 import { Opener } from '../../ui/dialog.js';
 import { ActionButton } from '../../ui/form.js';
-import { bytes, compact, count, plural, words } from '../../ui/format.js';
+import { bytes, compact, count, plural, share, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Badge, Card, Facts, Heading, Loaded, Notice } from '../../ui/parts.js';
+import { Badge, Card, Empty, Facts, Heading, Loaded, Notice } from '../../ui/parts.js';
 import { buttons, Table } from '../../ui/table.js';
 import { AddNode, Drain, FinishUpgrade, MoveLeader, Remove, resume, shardsLedBy, successors } from './changes.js';
 
@@ -22,17 +22,24 @@ export default function ClusterPage() {
     <//>
     <${Loaded} from=${polled}>${() => html`
       <${Facts} look="figures" of=${{
-        'Nodes present': `${cluster.nodes.filter(node => node.present).length} of ${cluster.nodes.length}`,
-        'Shards led': `${cluster.shards.filter(shard => shard.leader).length} of ${cluster.shards.length}`,
+        'Nodes': share(cluster.nodes, node => node.present),
+        'Shards led': cluster.clusterId && share(cluster.shards, shard => shard.leader),
         'Coordinator': cluster.clusterId && (cluster.coordinator ?? '–'),
         'Feature level': `${cluster.featureLevel} of ${cluster.featureLevelKnown}`,
       }} />
       <div class="nodes">
         ${cluster.nodes.map(node => html`<${Node} key=${node.nodeId} node=${node} cluster=${cluster} />`)}
       </div>
-      ${cluster.clusterId && html`<${Shards} cluster=${cluster} />`}`}
+      <${cluster.clusterId ? Shards : Alone} cluster=${cluster} />`}
     <//>`;
 }
+
+const Alone = () => html`
+  <${Card}>
+    <${Empty} title="This node runs alone" command="mq cluster dev">
+      Three nodes go on when one of them is lost. Try them on one machine:
+    <//>
+  <//>`;
 
 function NodeState({ node }) {
   if (!node.present) {
@@ -52,7 +59,7 @@ function Node({ node, cluster }) {
     <${Card} title=${nodeId} aside=${html`<${NodeState} node=${node} />`}>
       ${node.problems.map(problem => html`<${Notice} text=${problem} />`)}
       <${Facts} of=${{
-        'Leads': plural(shardsLedBy(cluster, nodeId).length, 'shard'),
+        'Leads': cluster.clusterId && plural(shardsLedBy(cluster, nodeId).length, 'shard'),
         'Disk free': bytes(node.usableDiskBytes),
         'Consumers': count(node.subscriptions),
         'Out/s': compact(node.deliveredPerSecond),

@@ -69,11 +69,12 @@ function Reasons({ queue, query, actions }) {
   const columns = [
     {
       label: 'Reason',
+      look: 'rest',
       cell: row => html`<a href=${filterBy(row)}><${Text} value=${row.reason || 'No reason given'} /></a>`,
     },
     { label: 'Cause', look: 'minor muted', cell: row => words(row.cause ?? '–') },
     { label: 'Last', look: 'minor muted', cell: row => time(row.lastAt) },
-    figure('Messages', 'count', count),
+    figure('Count', 'count', count),
     actions && buttons(({ cause, reason, count: number }) => actions({ cause, reason }, number, `these ${number}`)),
   ];
   return html`

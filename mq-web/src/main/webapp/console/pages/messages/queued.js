@@ -110,10 +110,8 @@ async function exportAll(target, { group, topic, state }) {
 const Opened = ({ message, children }) => html`
   <${Panel} place=${placeOf(message)}>
     <div class="actions">${children}</div>
-    <${Content} message=${message} facts=${{
-      Attempts: count(message.explanation.attempts),
-      State: html`<${Text} value=${sentence(message.explanation.text)} />`,
-    }} />
+    <p class="muted"><${Text} value=${sentence(message.explanation.text)} /></p>
+    <${Content} message=${message} facts=${{ Attempts: count(message.explanation.attempts) }} />
     ${message.original && html`
       <details>
         <summary>Before it was edited</summary>

@@ -4,7 +4,7 @@ import { usePolled } from '../../api/polling.js';
 import { link } from '../../frame/router.js';
 import { Charts } from '../../ui/chart.js';
 import { deadLettersAt, deadLink, groupLink, lagOf, lagTimeOf, quiet, stateOf, topicLink } from '../../ui/figures.js';
-import { bytes, compact, count } from '../../ui/format.js';
+import { bytes, compact, count, share } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card, Empty, Facts, Heading, Icon, Loaded, Text } from '../../ui/parts.js';
 import { figure, Table } from '../../ui/table.js';
@@ -32,7 +32,7 @@ export default function OverviewPage() {
   const polled = usePolled('overview');
   return html`
     <${Heading} title="Overview">
-      ${polled.data && html`<span class="muted">Node ${polled.data.nodeId} · mq ${polled.data.version}</span>`}
+      ${polled.data && html`<span class="muted">${polled.data.nodeId} · mq ${polled.data.version}</span>`}
     <//>
     <${Loaded} from=${polled}>${overview => html`
       <${Health} ...${overview} health=${polled.problem ? UNKNOWN : overview.health} />
@@ -66,7 +66,7 @@ function Health({ health, attention, attentionTotal }) {
       ${attention.slice(0, ATTENTION_SHOWN).map(attentionLink)}
       ${attention.length > ATTENTION_SHOWN && html`
         <details class="more">
-          <summary>${attention.length - ATTENTION_SHOWN} more, of ${count(attentionTotal)} in all</summary>
+          <summary>${attention.length - ATTENTION_SHOWN} more (${count(attentionTotal)} in all)</summary>
           ${attention.slice(ATTENTION_SHOWN).map(attentionLink)}
         </details>`}
     <//>`;
@@ -82,7 +82,7 @@ function Totals({ totals, nodes }) {
       'Groups': count(totals.groups),
       'Lag': compact(totals.lag),
       'Dead letters': deadLink(totals.dead, {}),
-      'Nodes': nodes.length > 0 ? `${nodes.filter(node => !node.silent).length} of ${nodes.length}` : undefined,
+      'Nodes': nodes.length > 0 ? share(nodes, node => !node.silent) : undefined,
       'Disk free': disks.length > 0 ? bytes(Math.min(...disks)) : undefined,
     }} />`;
 }

@@ -121,6 +121,17 @@ final class Browser implements AutoCloseable {
         return focus(control).keys(Keys.ENTER);
     }
 
+    /** Sends a dialog's form until it is taken: a cluster refuses while it elects a leader. */
+    Browser confirm(String control) {
+        eventually(() -> {
+            if (stepTowards(control) == Way.HERE) {
+                keys(Keys.ENTER);
+            }
+            assertThat(run("return document.querySelector('dialog')?.innerText")).isNull();
+        });
+        return this;
+    }
+
     /** Types over what the field has. */
     Browser fill(String field, String text) {
         focus(field).chord(Keys.CONTROL, "a");

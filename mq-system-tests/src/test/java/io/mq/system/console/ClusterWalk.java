@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.system.process.Login;
 import java.io.IOException;
-import org.openqa.selenium.Keys;
 
 /** The part of the walk through the console that needs a cluster, for a test that has one. */
 public final class ClusterWalk {
@@ -15,13 +14,13 @@ public final class ClusterWalk {
     public static void drainAndResume(String url, String nodeId) throws IOException {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {
-            browser.open("cluster").sees("Nodes present 3 of 3", "Shards led 1 of 1");
+            browser.open("cluster").sees("Nodes 3 of 3", "Shards led 1 of 1");
             browser.press("Drain " + nodeId).sees("you can stop it without a gap").check("drain");
-            browser.press("Drain").sees(nodeId + " Drained Leads 0 shards").checkInEachLook("cluster-of-three");
+            browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkInEachLook("cluster-of-three");
             assertThat(api.get("cluster").toString()).containsOnlyOnce("\"draining\":true");
 
             // A drained node does not lead, so it passes this on, with all that the browser has said of its origin.
-            browser.press("Topics").press("Create topic").fill("Name", "passed-on").keys(Keys.ENTER);
+            browser.press("Topics").press("Create topic").fill("Name", "passed-on").confirm("Create");
             browser.sees("No messages yet");
 
             browser.press("Cluster").press("Resume " + nodeId).focus("Drain " + nodeId);

@@ -91,7 +91,7 @@ class ConsoleIT {
 
     @ParameterizedTest
     @CsvSource({
-        "overview, 1 dead letter",
+        "overview, attention",
         "topics?search=orders, orders 1 3",
         "topics/orders/messages?message=0:0, '\"id\": 12345678901234567890'",
         "topics/orders/tail, cocoa",
@@ -103,7 +103,7 @@ class ConsoleIT {
         "groups/billing/why?offset=1, Show the message",
         "dead-letters?group=billing, billing orders",
         "dead-letters/billing/orders?message=0:0, no such customer Rejected",
-        "cluster, Nodes present 1 of 1",
+        "cluster, This node runs alone",
         "access/users, root admin",
         "access/tokens, console root"
     })
@@ -250,7 +250,7 @@ class ConsoleIT {
 
         browser.open("topics/orders/settings").press("Sign out").fill("User", "vera").fill("Password", "wrong");
         browser.keys(ENTER).sees("User or password is wrong");
-        signIn("vera").reload().sees("vera", "Retention Default");
+        signIn("vera").sees("Retention Default").reload().sees("vera", "Retention Default");
         assertThat(browser.controls()).doesNotContain("Publish", "Messages", "Tail", "Edit settings", "Delete topic");
         browser.open("topics/inbox").focus("Publish");
         assertThat(browser.open("groups/billing").sees("Queues").controls()).doesNotContain("Seek");
