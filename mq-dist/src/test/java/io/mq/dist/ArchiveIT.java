@@ -1,5 +1,8 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.dist.Shell.Job;
 import io.mq.system.process.Ports;
 import java.io.IOException;
@@ -11,11 +14,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The archive, unpacked where a user might, and the Java client's repository against a node from it. */
 class ArchiveIT {
@@ -62,7 +63,8 @@ class ArchiveIT {
 
     @Test
     void benchAndChaosComeWithIt() throws IOException {
-        assertThat(shell.run("mq bench produce --server $GRPC --rate 100 --seconds 1 --warm-up 0")).contains("produce");
+        assertThat(shell.run("mq bench produce --server $GRPC --rate 100 --seconds 1 --warm-up 0"))
+                .contains("produce");
         assertThat(shell.run("mq chaos --help")).contains("--rounds");
         assertThat(shell.refusal("mq bench peers")).contains("in a checkout");
     }
@@ -71,7 +73,8 @@ class ArchiveIT {
     void secondCommandLoadsItsClassesFromTheArchiveThatTheFirstHasOrdered() throws IOException {
         // Java 17 archives no classes of jars that have a blank in their path.
         shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
-        await().atMost(Shell.PATIENCE).until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
+        await().atMost(Shell.PATIENCE)
+                .until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
 
         assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load plain/bin/mq --version"))
                 .contains("io.mq.cli.Mq source: shared objects file");
@@ -93,13 +96,19 @@ class ArchiveIT {
                     org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
                 """);
 
-        assertThat(shell.run("\"$JAVA_HOME/bin/java\" -cp 'shop/target/dependency/*' shop/Shop.java $GRPC")).isEqualTo("order 1\n");
+        assertThat(shell.run("\"$JAVA_HOME/bin/java\" -cp 'shop/target/dependency/*' shop/Shop.java $GRPC"))
+                .isEqualTo("order 1\n");
         assertThat(shell.run("""
                 for jar in shop/*-repository/io/mq/*/*/*-sources.jar shop/*-repository/io/mq/*/*/*-javadoc.jar; do
                     "$JAVA_HOME/bin/jar" -tf "$jar"
                 done
                 """))
-                .contains("/MqClient.java", "/MqClient.html", "/Compression.java", "/Compression.html", "/PublishRequest.java");
+                .contains(
+                        "/MqClient.java",
+                        "/MqClient.html",
+                        "/Compression.java",
+                        "/Compression.html",
+                        "/PublishRequest.java");
     }
 
     @Test
@@ -118,9 +127,13 @@ class ArchiveIT {
                 { "$JAVA_HOME/bin/jar" -tf mq/mq.ear; ls "$UNPACKED/lib"; } | grep 'jar$'
                 """);
 
-        assertThat(jars.lines()).contains("lib/derby.jar").allMatch(jar -> jar.matches("(lib/)?(mq-.*|%s)(-\\d.*)?\\.jar".formatted(listed)),
-                "listed in mq-dist/src/licenses/README.md");
-        assertThat(rows).allSatisfy(row -> assertThat(licenses.resolve(row[3] + ".txt")).isNotEmptyFile());
+        assertThat(jars.lines())
+                .contains("lib/derby.jar")
+                .allMatch(
+                        jar -> jar.matches("(lib/)?(mq-.*|%s)(-\\d.*)?\\.jar".formatted(listed)),
+                        "listed in mq-dist/src/licenses/README.md");
+        assertThat(rows)
+                .allSatisfy(row -> assertThat(licenses.resolve(row[3] + ".txt")).isNotEmptyFile());
         assertThat(licenses.resolve("payara/3RD-PARTY-LICENSE.txt")).isNotEmptyFile();
     }
 

@@ -1,11 +1,12 @@
 package io.mq.dist;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.mq.dist.Shell.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * The Debian package in a folder, {@code $DPKG_ROOT}, that stands for a machine's root. Its scripts run for real, but

@@ -1,5 +1,7 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +9,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the Debian package does to a machine when it comes and goes. */
 class DebianScriptsIT {
@@ -26,8 +27,10 @@ class DebianScriptsIT {
     @Test
     void installingMakesTheUserAndItsDirectoryBeforeItStartsTheService() throws IOException {
         assertThat(debian.script("postinst configure"))
-                .containsSubsequence("adduser --system", "chown mq:mq", " enable mq.service", "daemon-reload", "restart mq.service");
-        assertThat(Files.getPosixFilePermissions(root.resolve("var/lib/mq"))).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+                .containsSubsequence(
+                        "adduser --system", "chown mq:mq", " enable mq.service", "daemon-reload", "restart mq.service");
+        assertThat(Files.getPosixFilePermissions(root.resolve("var/lib/mq")))
+                .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import com.google.gson.JsonParser;
 import io.mq.dist.Shell.Job;
 import io.mq.system.process.Ports;
@@ -12,8 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The service of the Debian package. It is secured and a cluster's node, because such a one has the most metrics. */
 class DebianServiceIT {
@@ -39,9 +40,12 @@ class DebianServiceIT {
         try (Job service = debian.startService()) {
             service.awaitGreeting();
             // This succeeds once the node leads, and from then on it has queues.
-            await().atMost(Shell.PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> shell.run("admin cluster upgrade --yes"));
+            await().atMost(Shell.PATIENCE)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> shell.run("admin cluster upgrade --yes"));
             shell.run("admin topic create jobs; admin group create workers --queue; admin publish jobs hello");
-            assertThat(shell.run("admin consume jobs --group workers --count 1")).isEqualTo("hello\n");
+            assertThat(shell.run("admin consume jobs --group workers --count 1"))
+                    .isEqualTo("hello\n");
 
             assertMonitoringAsksForWhatIsThere();
 
@@ -54,19 +58,27 @@ class DebianServiceIT {
 
     @Test
     void filesAreWhereDebianLooksForThem() throws IOException {
-        assertThat(shell.run("cd root; find etc -type f | sed 's,^,/,' | sort")).isEqualTo(shell.run("cat DEBIAN/conffiles"));
+        assertThat(shell.run("cd root; find etc -type f | sed 's,^,/,' | sort"))
+                .isEqualTo(shell.run("cat DEBIAN/conffiles"));
         assertThat(shell.run("cd root; md5sum -c ../DEBIAN/md5sums"))
-                .contains("bash-completion/completions/mq: OK", "zsh/vendor-completions/_mq: OK", "mq.fish: OK", "doc/mq/copyright: OK");
+                .contains(
+                        "bash-completion/completions/mq: OK",
+                        "zsh/vendor-completions/_mq: OK",
+                        "mq.fish: OK",
+                        "doc/mq/copyright: OK");
     }
 
     private void configure() throws IOException {
         int port = Ports.freeInARow(4);
-        Files.writeString(root.resolve("etc/mq/mq.properties"), """
+        Files.writeString(
+                root.resolve("etc/mq/mq.properties"),
+                """
                 mq.http-addr = 127.0.0.1:%d
                 mq.addr = 127.0.0.1:%d
                 mq.cluster.addr = 127.0.0.1:%d
                 mq.node-id = n1
-                """.formatted(port, port + 1, port + 2), StandardOpenOption.APPEND);
+                """.formatted(port, port + 1, port + 2),
+                StandardOpenOption.APPEND);
         shell.run("echo -XX:TieredStopAtLevel=1 >>root/etc/mq/jvm.options");
         shell.export("MQ_SERVER", "https://127.0.0.1:" + port);
     }
@@ -78,11 +90,15 @@ class DebianServiceIT {
     }
 
     private void assertMonitoringAsksForWhatIsThere() throws IOException {
-        shell.export("TOKEN", member(shell.run("admin access create-token prometheus --only 'describe cluster' --json"), "secret"));
-        Metrics metrics = new Metrics(OF_FOLLOWERS + shell.run("curl -fsS --noproxy '*' --cacert ca.pem --oauth2-bearer $TOKEN $MQ_SERVER/metrics"));
+        shell.export(
+                "TOKEN",
+                member(shell.run("admin access create-token prometheus --only 'describe cluster' --json"), "secret"));
+        Metrics metrics = new Metrics(OF_FOLLOWERS
+                + shell.run("curl -fsS --noproxy '*' --cacert ca.pem --oauth2-bearer $TOKEN $MQ_SERVER/metrics"));
 
         for (String file : List.of("grafana-dashboard.json", "prometheus-alerts.yml")) {
-            assertThat(Query.allIn(root.resolve("usr/share/mq/server-config/monitoring").resolve(file)))
+            assertThat(Query.allIn(root.resolve("usr/share/mq/server-config/monitoring")
+                            .resolve(file)))
                     .hasSizeGreaterThan(10)
                     .allSatisfy(query -> assertThat(metrics.missingFor(query)).isEmpty());
         }

@@ -1,5 +1,7 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -10,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The scripts, with a Java, a Maven and an apt-get that print how they were called. */
 class LauncherTest {
@@ -98,7 +99,8 @@ class LauncherTest {
     void serviceHasItsDataInVarLibUnlessItsSettingsSayOtherwise(String encoding) throws IOException {
         assertThat(shell.run("usr/bin/mq server")).contains("/var/lib/mq/data|");
 
-        Files.writeString(home.resolve("etc/mq/mq.properties"), "\uFEFF mq.data-dir: /srv\r\n", Charset.forName(encoding));
+        Files.writeString(
+                home.resolve("etc/mq/mq.properties"), "\uFEFF mq.data-dir: /srv\r\n", Charset.forName(encoding));
 
         assertThat(shell.run("usr/bin/mq server")).startsWith("data=|");
     }

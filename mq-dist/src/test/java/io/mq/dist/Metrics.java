@@ -18,20 +18,27 @@ record Metrics(String text) {
     private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
 
     /** Labels stand in {@code by (a, b)}, {@code label_values(…, a)}, a legend's braces and {@code $labels.a}. */
-    private static final Pattern LABELS = Pattern.compile("(?:\\b(?:by|on) \\(|^label_values\\(.*, |\\{\\{|\\$labels\\.)(\\w+(?:, \\w+)*)");
+    private static final Pattern LABELS =
+            Pattern.compile("(?:\\b(?:by|on) \\(|^label_values\\(.*, |\\{\\{|\\$labels\\.)(\\w+(?:, \\w+)*)");
 
     /** The selectors of a query that match no series, and the labels that it uses and none of its series has. */
     List<String> missingFor(Query query) {
         List<String> missing = new ArrayList<>();
         List<String> selected = new ArrayList<>();
         SELECTOR.matcher(query.expression()).results().forEach(selector -> {
-            List<String> series = text.lines().filter(line -> line.split("[ {]")[0].equals(selector.group(1))).toList();
+            List<String> series = text.lines()
+                    .filter(line -> line.split("[ {]")[0].equals(selector.group(1)))
+                    .toList();
             selected.addAll(series);
-            if (series.isEmpty() || !MATCHER.matcher(selector.group(2)).results().allMatch(matcher -> has(series, matcher.group(1), matcher.group(2)))) {
+            if (series.isEmpty()
+                    || !MATCHER.matcher(selector.group(2))
+                            .results()
+                            .allMatch(matcher -> has(series, matcher.group(1), matcher.group(2)))) {
                 missing.add(selector.group());
             }
         });
-        LABELS.matcher(query.expression() + "\n" + query.texts()).results()
+        LABELS.matcher(query.expression() + "\n" + query.texts())
+                .results()
                 .flatMap(labels -> Stream.of(labels.group(1).split(", ")))
                 .filter(label -> !has(selected, label, "$any"))
                 .forEach(missing::add);

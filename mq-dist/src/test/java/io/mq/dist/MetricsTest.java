@@ -1,8 +1,9 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The check of dashboard and alerts is able to fail. */
 class MetricsTest {
@@ -17,6 +18,7 @@ class MetricsTest {
             mq_queues > 0;                      {{ $labels.topic }}; topic
             """)
     void whatNoSeriesHasIsNamed(String expression, String texts, String missing) {
-        assertThat(new Metrics("mq_queues{state=\"dead\"} 1").missingFor(new Query(expression, texts))).containsExactly(missing);
+        assertThat(new Metrics("mq_queues{state=\"dead\"} 1").missingFor(new Query(expression, texts)))
+                .containsExactly(missing);
     }
 }

@@ -1,5 +1,8 @@
 package io.mq.dist;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +11,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The shell of a user who has Java, an empty home, no locale, and the packages in {@code $DIST}. */
 final class Shell {
@@ -33,8 +34,11 @@ final class Shell {
         }
 
         void awaitGreeting() throws IOException {
-            await().atMost(PATIENCE).until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
-            assertThat(process.isAlive()).as("the node runs: %s", Files.readString(errors)).isTrue();
+            await().atMost(PATIENCE)
+                    .until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
+            assertThat(process.isAlive())
+                    .as("the node runs: %s", Files.readString(errors))
+                    .isTrue();
         }
 
         @Override
@@ -71,7 +75,10 @@ final class Shell {
         Path output = files.resolve("output");
         Path errors = files.resolve("errors");
         // As an argument, the script would be encoded by the locale of whoever runs the tests.
-        ProcessBuilder builder = new ProcessBuilder("sh", "-e", Files.writeString(files.resolve("script"), script).toString())
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh",
+                        "-e",
+                        Files.writeString(files.resolve("script"), script).toString())
                 .directory(home.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(output.toFile())
