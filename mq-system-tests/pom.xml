@@ -107,6 +107,26 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Drives the machine's own Chromium, in which axe-core checks the console's pages. -->
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <version>4.11.1</version>
+      <scope>test</scope>
+      <!-- Only its script is used, and put into a page once rather than for each check. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Holds requests and answers against the server's OpenAPI document. -->
     <dependency>
       <groupId>com.atlassian.oai</groupId>
