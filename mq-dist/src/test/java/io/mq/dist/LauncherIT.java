@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts, with a Java, a Maven and an apt-get that print how they were called. */
-class LauncherTest {
+class LauncherIT {
     @TempDir
     private Path home;
 
