@@ -80,6 +80,18 @@ export async function signInWithToken(token) {
   sessionStorage.setItem(STORED, JSON.stringify({ authorization }));
 }
 
+/** With a token of mq, only administrators may look at tokens and rights. */
+export const hasToken = () => Boolean(stored().authorization?.startsWith('Bearer mq_'));
+
+/** Sends the password in the place of the token, until the function is called that this resolves to. */
+export async function confirmPassword(password, onRefused) {
+  const before = stored().authorization;
+  const authorization = basic(me.name, password);
+  await api.get('access/me', { authorization });
+  authorize(authorization, onRefused);
+  return () => authorize(before, leave);
+}
+
 export async function signOut() {
   const { tokenId } = stored();
   forget();

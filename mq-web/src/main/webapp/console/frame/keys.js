@@ -35,7 +35,7 @@ const Keys = () => html`
       'Close a dialog': html`<kbd>Esc</kbd>`,
       'This list': html`<kbd>?</kbd>`,
     }} />
-    <label>
+    <label class="actions">
       <input type="checkbox" checked=${!localStorage.getItem(OFF)}
           onChange=${event => localStorage.setItem(OFF, event.target.checked ? '' : 'true')} /> Use these keys
     </label>

@@ -1,13 +1,15 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { mayOnCluster } from '../../api/rights.js';
-import { me } from '../../api/session.js';
+import { confirmPassword, hasToken, me } from '../../api/session.js';
 import { Opener } from '../../ui/dialog.js';
+import { Form } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
-import { Heading, Notice, Tabs } from '../../ui/parts.js';
+import { Card, Heading, Notice, Tabs } from '../../ui/parts.js';
 import { Audit } from './audit.js';
 import { Quotas } from './quotas.js';
 import { Rules, Why } from './rules.js';
 import { Tokens } from './tokens.js';
-import { ChangePassword, Users } from './users.js';
+import { ChangePassword, OwnPassword, Users } from './users.js';
 
 const TABS = [
   { name: 'users', label: 'Users', view: Users },
@@ -19,7 +21,23 @@ const TABS = [
 
 const OPEN = 'Whoever reaches this node may do everything. The command "mq secure" switches on TLS and sign-in.';
 
-export default function AccessPage({ segments: [tabName], query }) {
+export default function AccessPage(route) {
+  const [confirmed, setConfirmed] = useState();
+  useLayoutEffect(() => confirmed?.end, [confirmed]);
+  if (confirmed || !hasToken() || mayOnCluster('administer')) {
+    return html`<${Access} ...${route} />`;
+  }
+  const confirm = async ({ current }) => setConfirmed({ end: await confirmPassword(current, () => setConfirmed()) });
+  return html`
+    <${Heading} title="Access" />
+    <${Card} title="Confirm that it is you">
+      <${Form} submit="Go on" action=${confirm}>
+        <${OwnPassword} hint="Your tokens, your rights and your password are behind it." />
+      <//>
+    <//>`;
+}
+
+function Access({ segments: [tabName], query }) {
   const tabs = TABS.filter(tab => tab.isForAll || mayOnCluster('administer'));
   const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
   return html`

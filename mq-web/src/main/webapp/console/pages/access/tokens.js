@@ -1,15 +1,14 @@
 import { api, path } from '../../api/client.js';
 import { mayOnCluster } from '../../api/rights.js';
 import { me } from '../../api/session.js';
-import { Dialog, FormDialog, openDialog, Opener } from '../../ui/dialog.js';
+import { Dialog, FormDialog, openDialog } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
 import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Text } from '../../ui/parts.js';
 import { buttons } from '../../ui/table.js';
 import { CopyButton } from '../../ui/takeaway.js';
-import { Entries } from './entries.js';
-import { OwnPassword, withPassword } from './users.js';
+import { DeleteButton, Entries } from './entries.js';
 
 function end({ expiresAt }) {
   if (!expiresAt) {
@@ -25,7 +24,9 @@ const COLUMNS = [
   { label: 'Created', look: 'minor', cell: token => time(token.createdAt) },
   { label: 'Expires', look: 'minor', cell: end },
   buttons(token => html`
-    <${Opener} class="small" aria-label="Delete token ${token.label}" dialog=${DeleteToken} with=${token}>Delete<//>`),
+    <${DeleteButton} what="token ${token.label} of ${token.owner}" target=${path`access/tokens/${token.id}`}>
+      Whoever uses it is refused from now on, and their open calls end.
+    <//>`),
 ];
 
 export const Tokens = () => html`
@@ -33,9 +34,9 @@ export const Tokens = () => html`
       command="mq access create-token nightly-job --expires-in 90d" />`;
 
 function AddToken() {
-  async function add({ current, limits, ...token }) {
+  async function add({ limits, ...token }) {
     const lines = limits?.split('\n').filter(line => line.trim());
-    openDialog(Secret, await api.post('access/tokens', { ...token, limits: lines }, withPassword(current)));
+    openDialog(Secret, await api.post('access/tokens', { ...token, limits: lines }));
     return `Added token ${token.label}`;
   }
   return html`
@@ -46,9 +47,7 @@ function AddToken() {
       </div>
       <${Field} name="limits" label="Good for" rows="2"
           hint="One to a line, such as: publish topic:orders. Empty for all that its owner may do." />
-      ${mayOnCluster('administer')
-        ? html`<${Field} name="owner" label="Owner" initial=${me.name} required />`
-        : html`<${OwnPassword} />`}
+      ${mayOnCluster('administer') && html`<${Field} name="owner" label="Owner" initial=${me.name} required />`}
     <//>`;
 }
 
@@ -58,13 +57,3 @@ const Secret = ({ secret, token }) => html`
     <code class="command">${secret}</code>
     <div class="actions"><${CopyButton} text=${secret}>Copy token<//></div>
   <//>`;
-
-function DeleteToken({ id, label, owner }) {
-  const remove = ({ current }) =>
-    api.delete(path`access/tokens/${id}`, withPassword(current)).then(() => `Deleted token ${label}`);
-  return html`
-    <${FormDialog} title="Delete token ${label} of ${owner}?" submit="Delete" tone="danger" action=${remove}>
-      <p>Whoever uses it is refused from now on, and their open calls end.</p>
-      ${!mayOnCluster('administer') && html`<${OwnPassword} />`}
-    <//>`;
-}

@@ -50,20 +50,16 @@ function EditUser({ user }) {
     <//>`;
 }
 
-/** No token may change its owner's password or make another, so the console asks for the password again. */
-export const OwnPassword = () => html`
-  <${Field} name="current" label="Your password" type="password" autocomplete="current-password"
-      required=${me.canSignOut} />`;
-
-/** Options of a request, for what was typed into {@link OwnPassword}. */
-export const withPassword = current => ({ authorization: current && basic(me.name, current) });
+export const OwnPassword = field => html`
+  <${Field} name="current" label="Your password" type="password" autocomplete="current-password" required
+      ...${field} />`;
 
 export function ChangePassword() {
   async function change({ current, password, again }) {
     if (password !== again) {
       throw new Error('the two new passwords differ; type them again');
     }
-    await api.patch(path`access/users/${me.name}`, { password }, withPassword(current));
+    await api.patch(path`access/users/${me.name}`, { password }, { authorization: basic(me.name, current) });
     return 'Changed your password';
   }
   return html`

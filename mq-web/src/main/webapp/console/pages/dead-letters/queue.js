@@ -12,6 +12,7 @@ import { buttons, figure, Table } from '../../ui/table.js';
 import { QueuedMessages, queuePath } from '../messages/queued.js';
 import { Discard, Redrive, RedriveProgress } from './redrive.js';
 
+const STATES = ['dead', 'parked'];
 const NONE = { dead: 0, parked: 0, redrive: { state: 'none' } };
 
 /** The dead and parked messages of one group in one topic. */
@@ -31,7 +32,7 @@ export function Queue({ group, topic, query }) {
 
 function Letters({ group, topic, figures, may, query }) {
   const { current: firstState } = useRef(figures.dead === 0 && figures.parked > 0 ? 'parked' : 'dead');
-  const queue = { group, topic, state: query.state ?? firstState };
+  const queue = { group, topic, state: STATES.includes(query.state) ? query.state : firstState };
   const total = figures[queue.state];
   const all = figures.dead + figures.parked;
   const mayChange = may('group', 'seek');
@@ -42,7 +43,7 @@ function Letters({ group, topic, figures, may, query }) {
   return html`
     <div class="bar">
       <div class="segments">
-        ${['dead', 'parked'].map(state => html`
+        ${STATES.map(state => html`
           <button aria-pressed=${state === queue.state} onClick=${() => go(deadLettersAt({ ...queue, state }))}>
             ${words(state)} (${count(figures[state])})
           </button>`)}

@@ -40,14 +40,17 @@ export function Discard({ queue, which, number }) {
     <//>`;
 }
 
-export const progressOf = ({ state, redriven, remaining }) =>
-  (state === 'none' ? undefined : `${words(state)}: ${count(redriven)} of ${count(redriven + remaining)}`);
+export function progressOf({ state, redriven, remaining }) {
+  const ofAll = remaining > 0 ? ` of ${count(redriven + remaining)}` : '';
+  return state === 'none' ? undefined : `${words(state)}: ${count(redriven)}${ofAll} redriven`;
+}
 
 export const RedriveProgress = ({ queue, job, mayChange }) => progressOf(job) && html`
   <${Card}>
     <div class="bar redrive">
       <h2>Redrive</h2>
-      <progress aria-label="Redriven" max=${job.redriven + job.remaining} value=${job.redriven} />
+      ${job.remaining > 0 && html`
+        <progress aria-label="Redriven" max=${job.redriven + job.remaining} value=${job.redriven} />`}
       <span role="status">${progressOf(job)}</span>
       ${mayChange && ACTIONS[job.state]?.map(action => html`
         <${ActionButton} class="small" action=${() => redrive(queue, { action }).then(progressOf)}>

@@ -35,7 +35,7 @@ export function OpenMessages({ name, group, topics, may, query }) {
           options=${STATES.map(state => [state, `${words(state)} (${count(figures[state])})`])} />
     </div>
     <${QueuedMessages} key="${queue.topic}/${queue.state}" queue=${queue} total=${figures[queue.state]} query=${query}
-        actions=${may('group', 'seek') && actions} />`;
+        actions=${may('group', 'seek') && queue.state !== 'leased' && actions} />`;
 }
 
 export function Why({ name, topics, query }) {

@@ -9,7 +9,9 @@ import { figure, Table } from '../../ui/table.js';
 
 const POSITIONS = [['earliest', 'The beginning'], ['latest', 'The end'], ['time', 'A time'], ['offset', 'An offset']];
 
-const stepOf = ({ offset, offsetBefore = offset }) => offset - offsetBefore;
+/** Undefined where the group has committed nothing. */
+const stepOf = ({ offset, offsetBefore }) => (offsetBefore === undefined ? undefined : offset - offsetBefore);
+const lagOf = ({ offset, endOffset }) => endOffset - offset;
 const signed = step => (step > 0 ? '+' : '') + count(step);
 
 const COLUMNS = [
@@ -18,7 +20,7 @@ const COLUMNS = [
   figure('From', 'offsetBefore', count),
   figure('To', 'offset', count),
   { label: 'Change', look: 'number minor', cell: row => signed(stepOf(row)) },
-  { label: 'Lag then', look: 'number minor', cell: row => count(row.endOffset - row.offset) },
+  { label: 'Lag then', look: 'number minor', cell: row => count(lagOf(row)) },
 ];
 
 function requestOf({ to, time: when, ...rest }) {
@@ -66,9 +68,15 @@ export function Seek({ name, topics }) {
 }
 
 function Plan({ partitions }) {
-  const total = sign => partitions.reduce((sum, partition) => sum + Math.max(0, sign * stepOf(partition)), 0);
-  const outcome = `It would read ${plural(total(-1), 'message')} again and pass over ${count(total(1))}.`;
+  const total = numbers => plural(numbers.reduce((sum, number) => sum + Math.abs(number), 0), 'message');
+  const back = partitions.map(stepOf).filter(step => step < 0);
+  const ahead = partitions.map(stepOf).filter(step => step > 0);
+  const outcome = new Intl.ListFormat('en').format([
+    back.length > 0 && `read ${total(back)} again`,
+    ahead.length > 0 && `pass over ${total(ahead)}`,
+    `have a lag of ${total(partitions.map(lagOf))}`,
+  ].filter(Boolean));
   return html`
     <${Table} label="What would change" columns=${COLUMNS} rows=${partitions} />
-    <${Notice} text="Nothing has changed yet. ${outcome}" />`;
+    <${Notice} text="Nothing has changed yet. The group would ${outcome}." />`;
 }

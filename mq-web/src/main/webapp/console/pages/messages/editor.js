@@ -3,12 +3,15 @@
 import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
 import { Icon, Notice } from '../../ui/parts.js';
-import { bytesOf, SHOWN_BYTES_MAX, textOf } from './bytes.js';
+import { bytesOf, textOf } from './bytes.js';
+
+/** Of base64. A text area with more lags behind the keys. */
+const EDITED_CHARS_MAX = 256 * 1024;
 
 const ENCODINGS = [['utf8', 'Text'], ['base64', 'Base64']];
 
 export function draftOf({ key, payload, headers } = { payload: '', headers: {} }) {
-  const draft = { key, payload, headers: Object.entries(headers), isLarge: payload.length > 4 * SHOWN_BYTES_MAX };
+  const draft = { key, payload, headers: Object.entries(headers), isLarge: payload.length > EDITED_CHARS_MAX };
   const texts = [key ?? '', payload].map(base64 => (draft.isLarge ? undefined : textOf(bytesOf(base64))));
   return texts.includes(undefined)
     ? { ...draft, encoding: 'base64' }

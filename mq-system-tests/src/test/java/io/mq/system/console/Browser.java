@@ -30,14 +30,6 @@ final class Browser implements AutoCloseable {
     private final String url;
     private Look look;
 
-    /** As probe.js says it. */
-    private enum Way {
-        HERE,
-        ON,
-        BACK,
-        NOWHERE
-    }
-
     Browser(String url) throws IOException {
         this.url = url;
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", resource("probe.js")));
@@ -101,20 +93,24 @@ final class Browser implements AutoCloseable {
     }
 
     Browser focus(String control) {
-        eventually(() -> assertThat(stepTowards(control))
+        eventually(() -> assertThat(approach(control))
                 .withFailMessage(() -> "Tab does not reach '%s' of %s in:%n%s".formatted(control, controls(), text()))
-                .isEqualTo(Way.HERE));
+                .isTrue());
         return this;
     }
 
-    private Way stepTowards(String control) {
-        Way way = Way.valueOf((String) run("return probe.wayTo(arguments[0])", control));
-        if (way == Way.ON) {
-            keys(Keys.TAB);
-        } else if (way == Way.BACK) {
-            chord(Keys.SHIFT, Keys.TAB);
+    /** Goes towards a control, and tells whether it had the focus already. */
+    private boolean approach(String control) {
+        if (!(run("return probe.tabsTo(arguments[0])", control) instanceof Long tabs)) {
+            return false;
         }
-        return way;
+        String presses = Keys.TAB.toString().repeat(Math.abs(tabs.intValue()));
+        if (tabs > 0) {
+            keys(presses);
+        } else if (tabs < 0) {
+            chord(Keys.SHIFT, presses);
+        }
+        return tabs == 0;
     }
 
     Browser press(String control) {
@@ -124,7 +120,7 @@ final class Browser implements AutoCloseable {
     /** Sends a dialog's form until it is taken: a cluster refuses while it elects a leader. */
     Browser confirm(String control) {
         eventually(() -> {
-            if (stepTowards(control) == Way.HERE) {
+            if (approach(control)) {
                 keys(Keys.ENTER);
             }
             assertThat(run("return document.querySelector('dialog')?.innerText")).isNull();

@@ -156,7 +156,7 @@ class ConsoleIT {
         browser.press("misspelled").seesNo("spam").press("0:0").press("Edit").fill("Payload", "typo").press("Save");
         browser.sees("Before it was edited").press("Close the message").seesNo("Before it was edited");
         browser.focus("Select 0:0").keys(SPACE).press("Redrive selected").sees("Redrive 1 message?").check("redrive");
-        browser.press("Redrive").sees("Finished: 1 of 1", "Dead (2)");
+        browser.press("Redrive").sees("Finished: 1 redriven", "Dead (2)");
         assertThat(api.receive(name, name).get("payload").getAsString()).isEqualTo("typo");
 
         browser.press("Discard all").sees("Discard 2 dead messages?").press("Discard 2").sees("No dead messages");
@@ -256,7 +256,8 @@ class ConsoleIT {
         assertThat(browser.open("groups/billing").sees("Queues").controls()).doesNotContain("Seek");
         assertThat(browser.open("dead-letters/billing/orders").sees("may not read").controls())
                 .doesNotContain("Redrive all");
-        assertThat(browser.open("access").sees("console vera").controls()).doesNotContain("Users", "Audit");
+        browser.open("access").fill("Your password", PASSWORD).keys(ENTER);
+        assertThat(browser.sees("console vera").controls()).doesNotContain("Users", "Audit");
         assertThat((String) browser.run("return JSON.stringify([localStorage, sessionStorage, document.cookie])"))
                 .contains("Bearer mq_")
                 .doesNotContain("Basic", PASSWORD);

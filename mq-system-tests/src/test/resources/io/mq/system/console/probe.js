@@ -9,14 +9,15 @@ window.probe = {
 
   nameOf: control => (control.ariaLabel ?? (control.labels?.[0] ?? control).textContent).trim(),
 
-  /** Where the control of this name is, seen from the focus; the page's own comes before the side bar's. */
-  wayTo(name) {
-    const named = probe.controls().filter(control => probe.nameOf(control) === name);
+  /** At least how many Tabs lead to a control, negative for backwards. The page's own goes before the side bar's. */
+  tabsTo(name) {
+    const controls = probe.controls();
+    const named = controls.filter(control => probe.nameOf(control) === name);
     const target = named.find(control => control.closest('main')) ?? named[0];
-    if (!target || target === document.activeElement) {
-      return target ? 'HERE' : 'NOWHERE';
-    }
-    return document.activeElement.compareDocumentPosition(target) & Node.DOCUMENT_POSITION_FOLLOWING ? 'ON' : 'BACK';
+    const focused = document.activeElement;
+    const before = controls.filter(each => focused.compareDocumentPosition(each) & Node.DOCUMENT_POSITION_PRECEDING);
+    const stops = [...new Set([...before, focused, ...controls])];
+    return target ? stops.indexOf(target) - before.length : null;
   },
 
   async flaws() {
