@@ -81,7 +81,8 @@ final class Api {
         JsonObject message = receive(topic, group);
         Map<String, ?> result = Map.of("token", message.get("token"), "action", "reject", "reason", reason);
         call("POST", queue + "settle", Map.of("results", List.of(result)));
-        Browser.eventually(() -> assertThat(get(queue + "explain?offset=" + message.get("offset")).keySet())
+        Browser.eventually(() -> assertThat(
+                        get(queue + "explain?offset=" + message.get("offset")).keySet())
                 .contains("deadLetter"));
     }
 

@@ -123,7 +123,8 @@ final class Browser implements AutoCloseable {
             if (approach(control)) {
                 keys(Keys.ENTER);
             }
-            assertThat(run("return document.querySelector('dialog')?.innerText")).isNull();
+            assertThat(run("return document.querySelector('dialog')?.innerText"))
+                    .isNull();
         });
         return this;
     }
@@ -167,7 +168,9 @@ final class Browser implements AutoCloseable {
         if (run("return typeof axe").equals("undefined")) {
             driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("/axe.min.js")));
         }
-        eventually(() -> assertThat(strings("return probe.flaws()")).as("%s at %s", name, look).isEmpty());
+        eventually(() -> assertThat(strings("return probe.flaws()"))
+                .as("%s at %s", name, look)
+                .isEmpty());
         Path picture = Files.createDirectories(PICTURES).resolve("%s-%s.png".formatted(name, look));
         Files.write(picture, driver.getScreenshotAs(OutputType.BYTES));
         return this;

@@ -15,12 +15,17 @@ public final class ClusterWalk {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {
             browser.open("cluster").sees("Nodes 3 of 3", "Shards led 1 of 1");
-            browser.press("Drain " + nodeId).sees("you can stop it without a gap").check("drain");
+            browser.press("Drain " + nodeId)
+                    .sees("you can stop it without a gap")
+                    .check("drain");
             browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkInEachLook("cluster-of-three");
             assertThat(api.get("cluster").toString()).containsOnlyOnce("\"draining\":true");
 
             // A drained node does not lead, so it passes this on, with all that the browser has said of its origin.
-            browser.press("Topics").press("Create topic").fill("Name", "passed-on").confirm("Create");
+            browser.press("Topics")
+                    .press("Create topic")
+                    .fill("Name", "passed-on")
+                    .confirm("Create");
             browser.sees("No messages yet");
 
             browser.press("Cluster").press("Resume " + nodeId).focus("Drain " + nodeId);

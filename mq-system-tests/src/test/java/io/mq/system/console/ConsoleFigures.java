@@ -35,7 +35,8 @@ class ConsoleFigures {
     @Test
     void measure(@TempDir Path directory) throws Exception {
         ChromeDriver driver = Chromium.start();
-        try (ServerProcess server = ServerProcess.start(ServerOptions.in(directory).asShipped())) {
+        try (ServerProcess server =
+                ServerProcess.start(ServerOptions.in(directory).asShipped())) {
             fill(new Api(server.httpUrl(), Login.NONE));
             Look.WIDE_LIGHT.applyTo(driver);
             driver.executeCdpCommand(
@@ -107,6 +108,8 @@ class ConsoleFigures {
     }
 
     private static Duration cpuOf(ServerProcess server) {
-        return ProcessHandle.of(server.pid()).flatMap(process -> process.info().totalCpuDuration()).orElseThrow();
+        return ProcessHandle.of(server.pid())
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow();
     }
 }

@@ -108,22 +108,34 @@ class ConsoleIT {
         "access/tokens, console root"
     })
     void pageIsAtItsAddressAndAccessibleInEachLook(String address, String text) throws IOException {
-        browser.open(address).sees(text).checkInEachLook(address.replaceAll("\\?.*", "").replace('/', '-'));
+        browser.open(address)
+                .sees(text)
+                .checkInEachLook(address.replaceAll("\\?.*", "").replace('/', '-'));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"WIDE_LIGHT", "NARROW_DARK"})
     void messageIsPublishedToANewTopicAndFoundByItsText(Look look) throws IOException {
         String topic = "new-" + look;
-        browser.use(look).open("topics").press("Create topic").fill("Name", topic).fill("Partitions", "x");
+        browser.use(look)
+                .open("topics")
+                .press("Create topic")
+                .fill("Name", topic)
+                .fill("Partitions", "x");
         browser.keys(ENTER).sees("Partitions must be").check("create-topic");
         browser.fill("Partitions", "3").keys(ENTER).sees("mq publish " + topic);
 
         browser.press("Publish").fill("Payload", "Nähnadel").fill("Name of header 1", "via");
-        browser.fill("Value of header 1", "web").check("publish").press("Publish").sees("1 message found");
+        browser.fill("Value of header 1", "web")
+                .check("publish")
+                .press("Publish")
+                .sees("1 message found");
         api.publish(topic, "hay", "straw");
 
-        browser.fill("Text", "NADEL").keys(ENTER).sees("Nähnadel", "1 message found, 3 looked at").seesNo("straw");
+        browser.fill("Text", "NADEL")
+                .keys(ENTER)
+                .sees("Nähnadel", "1 message found, 3 looked at")
+                .seesNo("straw");
         browser.open("topics/" + topic + "?header=via=web&since=1h").sees("Filters (2)", "Nähnadel", "1 message found");
     }
 
@@ -153,13 +165,25 @@ class ConsoleIT {
         List.of("misspelled", "unwanted", "unwanted").forEach(reason -> api.reject(name, name, reason));
 
         browser.use(look).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
-        browser.press("misspelled").seesNo("spam").press("0:0").press("Edit").fill("Payload", "typo").press("Save");
+        browser.press("misspelled")
+                .seesNo("spam")
+                .press("0:0")
+                .press("Edit")
+                .fill("Payload", "typo")
+                .press("Save");
         browser.sees("Before it was edited").press("Close the message").seesNo("Before it was edited");
-        browser.focus("Select 0:0").keys(SPACE).press("Redrive selected").sees("Redrive 1 message?").check("redrive");
+        browser.focus("Select 0:0")
+                .keys(SPACE)
+                .press("Redrive selected")
+                .sees("Redrive 1 message?")
+                .check("redrive");
         browser.press("Redrive").sees("Finished: 1 redriven", "Dead (2)");
         assertThat(api.receive(name, name).get("payload").getAsString()).isEqualTo("typo");
 
-        browser.press("Discard all").sees("Discard 2 dead messages?").press("Discard 2").sees("No dead messages");
+        browser.press("Discard all")
+                .sees("Discard 2 dead messages?")
+                .press("Discard 2")
+                .sees("No dead messages");
     }
 
     @Test
@@ -175,22 +199,40 @@ class ConsoleIT {
     @Test
     void longListsArePagedAndSortedByTheNode() {
         IntStream.range(10, 62).forEach(i -> api.createTopic("many-" + i));
-        browser.open("topics").fill("Filter by name", "many").sees("52 topics", "many-10").seesNo("many-61");
+        browser.open("topics")
+                .fill("Filter by name", "many")
+                .sees("52 topics", "many-10")
+                .seesNo("many-61");
         browser.press("Topic").sees("many-61").seesNo("many-10").press("Next").sees("many-10");
     }
 
     @Test
     void keysLeadEverywhere() throws IOException {
-        browser.open("cluster").press("Keys").sees("g then t").check("keys").keys(ESCAPE).seesNo("g then t");
-        browser.keys("g", "t").sees("Create topic").keys("/").fill("Topic or group", "bill").check("search");
+        browser.open("cluster")
+                .press("Keys")
+                .sees("g then t")
+                .check("keys")
+                .keys(ESCAPE)
+                .seesNo("g then t");
+        browser.keys("g", "t")
+                .sees("Create topic")
+                .keys("/")
+                .fill("Topic or group", "bill")
+                .check("search");
         browser.keys(ENTER).sees("Groups billing", "Why not delivered?");
     }
 
     @Test
     void settingsAreChangedAndOnlyTheTypedNameDeletes() {
         api.createTopic("doomed");
-        browser.open("topics/doomed/settings").press("Edit settings").fill("Retention", "36h").keys(ENTER);
-        browser.sees("Retention 36h").press("Delete topic").fill("Type doomed to confirm", "other").keys(ENTER);
+        browser.open("topics/doomed/settings")
+                .press("Edit settings")
+                .fill("Retention", "36h")
+                .keys(ENTER);
+        browser.sees("Retention 36h")
+                .press("Delete topic")
+                .fill("Type doomed to confirm", "other")
+                .keys(ENTER);
         browser.sees("That is another name");
         assertThat(api.get("topics/doomed").get("config")).hasToString("{\"retention\":\"36h\"}");
 
@@ -211,13 +253,20 @@ class ConsoleIT {
         browser.sees("Key " + HOSTILE_SHOWN, "Headers " + MARKUP + " " + HOSTILE_SHOWN, "Copy " + HOSTILE_SHOWN);
         browser.check("hostile").seesNo("\033", Character.toString(0x202e)).press("Export");
         Path export = directory.resolve("victim-hostile-dead.ndjson");
-        eventually(() -> assertThat(export).content().startsWith("{").doesNotContain("\033").hasLineCount(1));
-        assertThat(JsonParser.parseString(Files.readString(export)).getAsJsonObject().get("payload"))
+        eventually(() -> assertThat(export)
+                .content()
+                .startsWith("{")
+                .doesNotContain("\033")
+                .hasLineCount(1));
+        assertThat(JsonParser.parseString(Files.readString(export))
+                        .getAsJsonObject()
+                        .get("payload"))
                 .isEqualTo(message("hostile", 0).get("payload"));
 
         browser.open("topics/<img src=x>").sees("Topics <img src=x>");
         browser.open("topics/hostile?partition=<img src=x>").sees("Partition must be", "<img src=x>");
-        assertThat(browser.run("return document.querySelector('main img, main script')")).isNull();
+        assertThat(browser.run("return document.querySelector('main img, main script')"))
+                .isNull();
     }
 
     @Test
@@ -231,30 +280,44 @@ class ConsoleIT {
             browser.open("topics/blobs?message=0:" + offset).sees(shown.get(offset));
             browser.press("Publish again").sees("Cancel").press("Publish").sees((offset + 4) + " messages found");
             for (String member : List.of("key", "payload")) {
-                assertThat(message("blobs", offset + 3).get(member)).isEqualTo(message("blobs", offset).get(member));
+                assertThat(message("blobs", offset + 3).get(member))
+                        .isEqualTo(message("blobs", offset).get(member));
             }
         }
     }
 
     private static JsonObject message(String topic, int offset) {
-        return Api.first(api.get("topics/%s/partitions/0/messages?max=1&offset=%d".formatted(topic, offset)), "messages");
+        return Api.first(
+                api.get("topics/%s/partitions/0/messages?max=1&offset=%d".formatted(topic, offset)), "messages");
     }
 
     @Test
     void userIsOfferedOnlyWhatRulesAllowUntilTheySignOut() throws IOException {
         api.createTopic("inbox");
         browser.open("access/users").press("Add user").fill("Name", "vera").fill("Password", PASSWORD);
-        browser.fill("Roles", "viewer").keys(ENTER).sees("vera viewer").press("Rules").press("Add rule");
-        browser.fill("Name", "vera").fill("Operations", "publish").fill("Resource", "topic:inbox").keys(ENTER);
+        browser.fill("Roles", "viewer")
+                .keys(ENTER)
+                .sees("vera viewer")
+                .press("Rules")
+                .press("Add rule");
+        browser.fill("Name", "vera")
+                .fill("Operations", "publish")
+                .fill("Resource", "topic:inbox")
+                .keys(ENTER);
         browser.sees("Allow user:vera publish topic:inbox").check("access-rules");
 
-        browser.open("topics/orders/settings").press("Sign out").fill("User", "vera").fill("Password", "wrong");
+        browser.open("topics/orders/settings")
+                .press("Sign out")
+                .fill("User", "vera")
+                .fill("Password", "wrong");
         browser.keys(ENTER).sees("User or password is wrong");
         signIn("vera").sees("Retention Default").reload().sees("vera", "Retention Default");
         assertThat(browser.controls()).doesNotContain("Publish", "Messages", "Tail", "Edit settings", "Delete topic");
         browser.open("topics/inbox").focus("Publish");
         assertThat(browser.open("groups/billing").sees("Queues").controls()).doesNotContain("Seek");
-        assertThat(browser.open("dead-letters/billing/orders").sees("may not read").controls())
+        assertThat(browser.open("dead-letters/billing/orders")
+                        .sees("may not read")
+                        .controls())
                 .doesNotContain("Redrive all");
         browser.open("access").fill("Your password", PASSWORD).keys(ENTER);
         assertThat(browser.sees("console vera").controls()).doesNotContain("Users", "Audit");
@@ -264,7 +327,11 @@ class ConsoleIT {
 
         browser.press("Sign out").sees("Sign in to mq");
         assertThat(api.get("access/tokens").toString()).doesNotContain("\"vera\"");
-        signIn("root").press("Audit").sees("Refused 127.0.0.1 sign in").seesNo("Refused vera").check("access-audit");
+        signIn("root")
+                .press("Audit")
+                .sees("Refused 127.0.0.1 sign in")
+                .seesNo("Refused vera")
+                .check("access-audit");
     }
 
     @Test
@@ -276,7 +343,8 @@ class ConsoleIT {
 
     @Test
     void filesComeCompressedUnderAStrictPolicyAndOnlyOnce() {
-        HttpHeaders page = stranger.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
+        HttpHeaders page =
+                stranger.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
         assertThat(page.firstValue("Content-Encoding")).hasValue("gzip");
         assertThat(page.firstValue("X-Content-Type-Options")).hasValue("nosniff");
         assertThat(page.firstValue("Content-Security-Policy").orElseThrow())
@@ -284,8 +352,10 @@ class ConsoleIT {
                 .doesNotContain("unsafe", "*", ":");
 
         String tag = page.firstValue("ETag").orElseThrow();
-        assertThat(stranger.send("GET", "/", "", "If-None-Match", tag).statusCode()).isEqualTo(304);
-        assertThat(stranger.send("GET", "/", "", "Accept-Encoding", "gzip;q=0").body()).contains("<title>mq</title>");
+        assertThat(stranger.send("GET", "/", "", "If-None-Match", tag).statusCode())
+                .isEqualTo(304);
+        assertThat(stranger.send("GET", "/", "", "Accept-Encoding", "gzip;q=0").body())
+                .contains("<title>mq</title>");
     }
 
     @ParameterizedTest

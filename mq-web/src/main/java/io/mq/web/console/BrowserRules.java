@@ -36,7 +36,8 @@ public final class BrowserRules {
 
     /** Browsers take an import map only from within the page, so the policy names this one by its hash. */
     static String policyOf(String page) {
-        String map = IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
+        String map =
+                IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
         try {
             byte[] asParsed = map.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(asParsed);

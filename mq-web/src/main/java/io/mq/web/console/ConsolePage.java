@@ -25,7 +25,8 @@ public class ConsolePage extends HttpServlet {
 
     /** The files are the same on every node and tell nothing of this one, so that anybody may have them. */
     public static boolean serves(HttpServletRequest request) {
-        return request.getServletPath().equals(INDEX) || request.getServletPath().equals(FOLDER);
+        return request.getServletPath().equals(INDEX)
+                || request.getServletPath().equals(FOLDER);
     }
 
     @Override
