@@ -11,7 +11,7 @@ const wakers = new Set();
 /** Has everything on the page ask again at once, as after a change. */
 export const refresh = () => wakers.forEach(wake => wake());
 
-document.addEventListener('visibilitychange', refresh);
+document.addEventListener('visibilitychange', () => !document.hidden && refresh());
 
 /**
  * Keeps a resource up to date while the page is visible, with one request at a time.
