@@ -146,9 +146,9 @@ class TlsIT {
 
     @Test
     void opensslFindsNothingOfThePast() throws IOException {
+        assertThat(openssl(addresses().get(0), "-alpn h2").output()).contains("ALPN protocol: h2");
         for (String address : addresses()) {
-            assertThat(openssl(address, "-alpn h2").output())
-                    .contains("Verify return code: 0", "TLSv1.3", "ALPN protocol: h2");
+            assertThat(openssl(address, "-alpn h2").output()).contains("Verify return code: 0", "TLSv1.3");
             assertThat(openssl(address, "-alpn h2 -tls1_2").output()).contains("ECDHE-ECDSA-AES128-GCM-SHA256");
             assertThat(openssl(address, "-tls1_1 -cipher DEFAULT@SECLEVEL=0").output())
                     .contains("alert protocol version");

@@ -45,7 +45,7 @@ public class FetchResource {
         CompletionStage<Fetched> answer = offset == null
                 ? session.fetchOldest(topic, partition, max, maxBytes, wait)
                 : session.fetch(topic, partition, offset, max, maxBytes, wait);
-        return answer.thenApply(fetched -> MessageList.of(fetched, encoding));
+        return Answers.apart(answer, fetched -> MessageList.of(fetched, encoding));
     }
 
     @GET
@@ -55,7 +55,8 @@ public class FetchResource {
             @PathParam("topic") String topic,
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
-        return session.fetch(topic, partition, offset, 1, 1, Duration.ZERO).thenApply(fetched -> raw(fetched, offset));
+        return Answers.apart(
+                session.fetch(topic, partition, offset, 1, 1, Duration.ZERO), fetched -> raw(fetched, offset));
     }
 
     private static Response raw(Fetched fetched, long offset) {

@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.RedriveRequest;
@@ -87,8 +88,8 @@ public class QueueResource {
                         request,
                         Objects.requireNonNullElse(asked.max(), 1),
                         Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO))
-                .thenCompose(
-                        parcel -> parcel.open().thenApply(messages -> Received.of(messages, parcel.lease(), encoding)));
+                .thenCompose(parcel ->
+                        Answers.apart(parcel.open(), messages -> Received.of(messages, parcel.lease(), encoding)));
     }
 
     @POST
@@ -100,7 +101,7 @@ public class QueueResource {
         CompletionStage<Settled> settled = session.queues()
                 .settle(topic, group, settlements)
                 .thenApply(results -> Settled.of(settlements, results));
-        return settlements.size() <= RESULTS_AT_ONCE_MAX ? settled : settled.thenApplyAsync(Function.identity());
+        return settlements.size() <= RESULTS_AT_ONCE_MAX ? settled : Answers.apart(settled, Function.identity());
     }
 
     @GET
@@ -127,7 +128,7 @@ public class QueueResource {
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
             @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
-        return session.queues()
+        CompletionStage<Listing> listed = session.queues()
                 .list(
                         topic,
                         group,
@@ -136,8 +137,8 @@ public class QueueResource {
                                 search,
                                 DeadLetterJson.filter(cause, reason),
                                 pageSize,
-                                pageToken))
-                .thenApply(page -> QueuedMessageList.of(page, encoding));
+                                pageToken));
+        return Answers.apart(listed, page -> QueuedMessageList.of(page, encoding));
     }
 
     @GET
@@ -178,14 +179,14 @@ public class QueueResource {
             throw Field.invalid("payload", "or headers must be there");
         }
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
-        return session.queues()
+        CompletionStage<ListedMessage> changed = session.queues()
                 .edit(
                         topic,
                         group,
                         new MessagePlace(partition, offset),
                         Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text)),
-                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()))
-                .thenApply(edited -> QueuedMessage.of(edited, encoding));
+                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()));
+        return Answers.apart(changed, edited -> QueuedMessage.of(edited, encoding));
     }
 
     @POST
