@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.session.Session;
+import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 
@@ -52,6 +53,12 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /** Whether it was lost on the way to another node once, unread. */
     private boolean hasMissed;
 
+    /** Whether it is a {@code Consume} call whose first request has yet to be passed on. */
+    private boolean awaitsInit;
+
+    /** Whether it is a queue's stream, whose half-close would release the messages that its caller is working on. */
+    private boolean holdsLeases;
+
     private boolean hasEnded;
 
     /**
@@ -75,6 +82,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         this.loop = connection.loop();
         this.requests = new Requests();
         this.first = first;
+        this.awaitsInit = method.getMethodDescriptor()
+                .getFullMethodName()
+                .equals(MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName());
         this.session = caller.getMethodDescriptor().getType() == MethodType.UNARY
                 ? session
                 : session.lasting(reason -> loop.execute(() -> endNow(StatusMapping.toException(reason))));
@@ -135,7 +145,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
      */
     void endLater(StatusRuntimeException reason) {
         MethodType type = caller.getMethodDescriptor().getType();
-        if (type == MethodType.SERVER_STREAMING) {
+        if (type == MethodType.SERVER_STREAMING || (holdsLeases && !isHalfClosed)) {
             endNow(reason);
         } else if (type != MethodType.UNARY && !hasEnded && !isHalfClosed) {
             endReason = reason;
@@ -173,10 +183,17 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         if (hasEnded || endReason != null) {
             return;
         }
-        int bytes = RawBytes.length(message);
-        if (!requests.handOver(message, bytes, forwarding.inFlightBytesMax())) {
+        InputStream request = awaitsInit ? noteInit(message) : message;
+        if (!requests.handOver(request, RawBytes.length(request), forwarding.inFlightBytesMax())) {
             endNow(forwarding.busy());
         }
+    }
+
+    private InputStream noteInit(InputStream message) {
+        InputStream init = RawBytes.kept(message);
+        awaitsInit = false;
+        holdsLeases = RequestAddress.beginsQueueStream(RawBytes.peek(init));
+        return init;
     }
 
     @Override

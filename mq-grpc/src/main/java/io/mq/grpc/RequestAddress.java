@@ -120,4 +120,13 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
             return ANYWHERE;
         }
     }
+
+    /** @param request the first of a {@code Consume} call */
+    static boolean beginsQueueStream(byte[] request) {
+        try {
+            return ConsumeRequest.parseFrom(request).getInit().getAckMode() == AckMode.QUEUE;
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
 }

@@ -15,8 +15,11 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
 import io.mq.core.broker.ForwardedFigures;
 import io.mq.core.error.Reason;
+import io.mq.proto.AckMode;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
@@ -25,6 +28,7 @@ import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.ReceiveRequest;
 import io.mq.proto.StartPosition;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -390,5 +394,31 @@ class ForwardingTest {
         assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.SHUTTING_DOWN);
         assertThatEnd(consumption.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.SHUTTING_DOWN);
         awaitSubscriptions(0);
+    }
+
+    @Test
+    void nodeInBetweenThatStopsReleasesNothingThatAWorkerHolds() throws Exception {
+        leader.publish("t", "job");
+        Conversation<ConsumeRequest, ConsumeResponse> work = new Conversation<>(true) {};
+        front.calls().consume(work);
+        work.send(ConsumeRequest.newBuilder()
+                .setInit(fromEarliest().toBuilder()
+                        .setConsumerGroup("g")
+                        .setAckMode(AckMode.QUEUE)
+                        .setPrefetch(1))
+                .build());
+        await().until(() -> work.next().hasLeased());
+
+        front.server().close();
+
+        assertThatEnd(work.awaitFailure()).hasReason(Reason.SHUTTING_DOWN);
+        ReceiveRequest other = ReceiveRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .setWait(Times.toProto(Duration.ofSeconds(20)))
+                .build();
+        assertThat(leader.queue().receive(other).getMessages(0).getDeliveryAttempt())
+                .as("it comes again only when its lease has expired")
+                .isEqualTo(2);
     }
 }
