@@ -21,7 +21,8 @@ import java.util.concurrent.TimeoutException;
  * leaves the others as they are.
  *
  * <p><b>Batches.</b> A message that finds nothing of its partition on its way goes at once. While something is on its
- * way, messages gather, up to the size of a batch.
+ * way, messages gather, up to the size of a batch. Messages without a key go to the partitions in turn: one by one while
+ * little is unconfirmed, and up to a batch at a time under load.
  *
  * <p><b>Durability.</b> A message that is confirmed is as durable as {@link Published} says.
  *
@@ -43,6 +44,7 @@ public final class Producer implements AutoCloseable {
     private final BufferBudget budget;
     private final PublishLanes lanes;
     private final Partitioner partitioner = new Partitioner();
+    private final KeylessTurns keyless;
     private final ScheduledSends scheduled;
     private final Runnable onClose;
     private volatile boolean isClosed;
@@ -56,6 +58,7 @@ public final class Producer implements AutoCloseable {
         this.config = config;
         this.budget = budget;
         this.lanes = lanes;
+        this.keyless = new KeylessTurns(budget::taken, lanes::batchBytesMax);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }
@@ -101,9 +104,9 @@ public final class Producer implements AutoCloseable {
      * @throws MqException where the message is not even taken; the callback is then not run
      */
     public void send(Message message, SendCallback callback) {
-        PartitionSender sender = senderFor(message);
         Record record = message.record();
         int size = BatchBuilder.sizeOf(record);
+        PartitionSender sender = senderFor(message, size);
         int sizeMax = lanes.serverBatchBytesMax() - RecordBatch.HEADER_BYTES;
         if (size > sizeMax) {
             throw Errors.tooLarge(size, sizeMax);
@@ -152,14 +155,19 @@ public final class Producer implements AutoCloseable {
         return scheduled.cancel(scheduleId);
     }
 
-    private PartitionSender senderFor(Message message) {
+    private PartitionSender senderFor(Message message, int size) {
         PartitionSender[] senders = lanes.senders();
-        int partition = message.partition()
-                .orElseGet(() -> partitioner.choose(message.record().key(), senders.length));
+        int partition = message.partition().orElseGet(() -> choose(message.record(), size, senders.length));
         if (partition >= senders.length) {
             throw Errors.noPartition(config.topic(), partition, senders.length);
         }
         return senders[partition];
+    }
+
+    private int choose(Record record, int size, int partitions) {
+        return record.key().isPresent()
+                ? partitioner.choose(record.key(), partitions)
+                : keyless.choose(size, partitions);
     }
 
     private void takeRoom(int bytes) {
