@@ -1,9 +1,9 @@
 package io.mq.server;
 
 import fish.payara.micro.BootstrapException;
-import fish.payara.micro.PayaraMicro;
 import fish.payara.micro.PayaraMicroRuntime;
 import fish.payara.micro.boot.AdminCommandRunner;
+import fish.payara.micro.boot.PayaraMicroBoot;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -15,6 +15,8 @@ import javax.management.ObjectName;
 final class ApplicationServer {
 
     private static final String APPLICATION = "mq";
+
+    private static final String MICRO = "fish.payara.micro.impl.PayaraMicroImpl";
 
     /** Requests that are worked on at a time; none of them waits for a disk or a client on its thread. */
     private static final int HTTP_THREADS_MAX = 32;
@@ -36,11 +38,10 @@ final class ApplicationServer {
     }
 
     /** Boots without any application: one that is deployed during the boot, as an EAR, brings Micro down. */
-    static ApplicationServer boot(RuntimeDirectory directory, HttpAddress http)
+    static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
             throws IOException, StartupFailedException {
-        PayaraMicro.setUpackedJarDir(directory.unpacked().toFile());
-        PayaraMicro micro = PayaraMicro.getInstance();
-        micro.setRootDir(directory.domain().toFile());
+        PayaraMicroBoot micro = load(ServerClasses.unpack(directory.unpacked()));
+        micro.setRootDir(domain.toFile());
         micro.setLogPropertiesFile(
                 directory.extract("mq/logging.properties", "logging.properties").toFile());
         micro.setPrintLogo(false);
@@ -53,6 +54,17 @@ final class ApplicationServer {
         } catch (BootstrapException e) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL, "the application server did not start: " + e);
+        }
+    }
+
+    private static PayaraMicroBoot load(ClassLoader classes) throws StartupFailedException {
+        Thread.currentThread().setContextClassLoader(classes);
+        try {
+            return (PayaraMicroBoot)
+                    classes.loadClass(MICRO).getMethod("getInstance").invoke(null);
+        } catch (ReflectiveOperationException e) {
+            throw new StartupFailedException(
+                    StartupFailedException.INTERNAL, "the application server cannot be loaded: " + e);
         }
     }
 

@@ -2,7 +2,9 @@ package io.mq.server;
 
 import fish.payara.micro.BootstrapException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -29,8 +31,11 @@ final class Node {
         HttpAddress http = HttpAddress.parse(settings.get("mq.http-addr"));
         try (RuntimeDirectory directory = RuntimeDirectory.open(Path.of(settings.get("mq.data-dir")))) {
             out.printf("mq %s is starting…%n", ServerCommand.Version.mq());
-            ApplicationServer server = ApplicationServer.boot(directory, http);
-            server.deploy(application(directory));
+            BootCompilation.limit(directory);
+            Path domain = directory.domain();
+            Path application = application(domain);
+            ApplicationServer server = ApplicationServer.boot(directory, domain, http);
+            server.deploy(application);
             signal.started();
             // The boot leaves more garbage than a node makes in hours; this gives its memory back to the system.
             System.gc();
@@ -42,8 +47,11 @@ final class Node {
         out.println("mq has stopped");
     }
 
-    private static Path application(RuntimeDirectory directory) throws IOException {
+    private static Path application(Path domain) throws IOException {
         String other = System.getProperty(OTHER_EAR);
-        return other == null ? directory.extract("mq/mq.ear", "mq.ear") : Path.of(other);
+        try (InputStream ear =
+                other == null ? RuntimeDirectory.resource("mq/mq.ear") : Files.newInputStream(Path.of(other))) {
+            return LightEar.write(ear, domain);
+        }
     }
 }

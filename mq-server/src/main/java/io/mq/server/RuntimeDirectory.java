@@ -103,6 +103,8 @@ final class RuntimeDirectory implements Closeable {
 
     /** For the application server's domain: empty, whatever a start that was cut off has left. */
     Path domain() throws IOException {
+        // Version 0.2.0 keeps the application here, which is in the domain.
+        Files.deleteIfExists(root.resolve("mq.ear"));
         Path domain = root.resolve("domain");
         PrivateFiles.deleteTree(domain);
         return Files.createDirectories(domain);
@@ -111,13 +113,19 @@ final class RuntimeDirectory implements Closeable {
     /** Puts a resource of the launcher's jar into a file. */
     Path extract(String resource, String name) throws IOException {
         Path file = root.resolve(name);
-        try (InputStream in = RuntimeDirectory.class.getClassLoader().getResourceAsStream(resource)) {
-            if (in == null) {
-                throw new IOException("the launcher's jar lacks " + resource);
-            }
+        try (InputStream in = resource(resource)) {
             Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
         }
         return file;
+    }
+
+    /** Opens a resource of the launcher's jar. */
+    static InputStream resource(String name) throws IOException {
+        InputStream in = RuntimeDirectory.class.getClassLoader().getResourceAsStream(name);
+        if (in == null) {
+            throw new IOException("the launcher's jar lacks " + name);
+        }
+        return in;
     }
 
     @Override

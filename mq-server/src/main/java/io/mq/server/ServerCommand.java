@@ -6,6 +6,7 @@ import io.mq.cli.command.ClusterCommand;
 import io.mq.cli.command.TopicCommand;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -123,12 +124,20 @@ public final class ServerCommand implements Callable<Integer> {
             new Node(Checks.run(), ownOutput()).run();
             return 0;
         } catch (StartupFailedException e) {
-            System.err.println("mq: " + e.getMessage());
-            System.err.flush();
-            // Without the application server's own farewell, so that this is the last line, and where people look.
-            Runtime.getRuntime().halt(e.exitStatus());
-            return e.exitStatus();
+            return halt(e.getMessage(), e.exitStatus());
+        } catch (Error e) {
+            // The application server's threads would keep a process alive that serves nobody.
+            System.getLogger(ServerCommand.class.getName()).log(Level.ERROR, "The node has failed", e);
+            return halt(e.toString(), StartupFailedException.INTERNAL);
         }
+    }
+
+    /** Without the application server's own farewell, so that this is the last line, and where people look. */
+    private static int halt(String why, int exitStatus) {
+        System.err.println("mq: " + why);
+        System.err.flush();
+        Runtime.getRuntime().halt(exitStatus);
+        return exitStatus;
     }
 
     /** What the application server prints goes to the error output; this one is for people and scripts. */

@@ -1,0 +1,33 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/**
+ * Keeps the optimizing compiler away from code that only a start runs. It would spend as much processor time on that code
+ * as the start itself takes, and be ready when nobody needs it any more.
+ */
+final class BootCompilation {
+
+    private static final String DIRECTIVES = "boot-compilation.json";
+
+    private BootCompilation() {}
+
+    static void limit(RuntimeDirectory directory) throws IOException {
+        Path directives = directory.extract("io/mq/server/" + DIRECTIVES, DIRECTIVES);
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "compilerDirectivesAdd",
+                            new Object[] {new String[] {'"' + directives.toString() + '"'}},
+                            new String[] {String[].class.getName()});
+        } catch (JMException e) {
+            // Virtual machines other than HotSpot have no such directives, and start as fast as they do.
+            return;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * An EAR that only refers to its plain libraries. The application server reads every class inside an EAR in search of
+ * annotations, and nineteen in twenty are those of libraries that have none for it. The EAR's class loader loads them
+ * all the same.
+ */
+final class LightEar {
+
+    private static final Pattern LIBRARY = Pattern.compile("lib/[^/]+\\.jar");
+
+    /** A library with one of these brings beans, entities or servlets, and stays inside. */
+    private static final List<String> DESCRIPTORS =
+            List.of("META-INF/beans.xml", "META-INF/persistence.xml", "META-INF/web-fragment.xml");
+
+    /** The folder of the domain that has the libraries. */
+    private static final String OUTSIDE = "libraries";
+
+    /** From {@code applications/NAME/lib/}, where the application server unpacks an EAR's libraries. */
+    private static final String TO_THE_DOMAIN = "../../../";
+
+    private LightEar() {}
+
+    /** @return the EAR to deploy, which works in this domain of the application server only */
+    static Path write(InputStream whole, Path domain) throws IOException {
+        Path light = domain.resolve("mq.ear");
+        Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
+        List<String> classPath = new ArrayList<>();
+        try (ZipInputStream in = new ZipInputStream(whole);
+                ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(light))) {
+            out.setLevel(Deflater.NO_COMPRESSION);
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                String name = entry.getName();
+                if (!LIBRARY.matcher(name).matches()) {
+                    out.putNextEntry(new ZipEntry(name));
+                    in.transferTo(out);
+                    continue;
+                }
+                // A class path has blanks between its names.
+                Path library = outside.resolve(name.substring("lib/".length()).replace(' ', '_'));
+                Files.copy(in, library);
+                if (hasDescriptor(library)) {
+                    out.putNextEntry(new ZipEntry(name));
+                    Files.copy(library, out);
+                } else {
+                    classPath.add(TO_THE_DOMAIN + OUTSIDE + "/" + library.getFileName());
+                }
+            }
+            out.putNextEntry(new ZipEntry("lib/%s.jar".formatted(OUTSIDE)));
+            new JarOutputStream(out, referringTo(classPath)).finish();
+        }
+        return light;
+    }
+
+    private static boolean hasDescriptor(Path library) throws IOException {
+        try (ZipFile jar = new ZipFile(library.toFile())) {
+            return DESCRIPTORS.stream().anyMatch(name -> jar.getEntry(name) != null);
+        }
+    }
+
+    private static Manifest referringTo(List<String> classPath) {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", classPath));
+        return manifest;
+    }
+}

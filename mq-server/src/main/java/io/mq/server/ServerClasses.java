@@ -1,0 +1,111 @@
+package io.mq.server;
+
+import fish.payara.micro.boot.loader.ExplodedURLClassloader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.Manifest;
+
+/**
+ * The application server's class loader, with an index of its jars: Payara's own asks some 300 of them in turn for
+ * each of 15,000 classes.
+ */
+final class ServerClasses extends ExplodedURLClassloader {
+
+    /**
+     * The beginnings of the names of modules that would set themselves up in each application, though this one has no use
+     * for them. Their classes stay, because other modules refer to them.
+     */
+    private static final List<String> DORMANT_MODULES = List.of(
+            "gf-jms-injection",
+            "hibernate-validator-cdi",
+            "jakarta.faces",
+            "jersey-bean-validation",
+            "jersey-media-jaxb",
+            "jersey-media-json-jackson",
+            "jersey-media-moxy",
+            "jersey-media-multipart",
+            "krazo-",
+            "microprofile-opentracing",
+            "payara-jbatch",
+            "payara-jsr107",
+            "payara-micro-cdi",
+            "security-connector-o",
+            "tyrus-",
+            "wasp",
+            "web-sse");
+
+    /** Where a jar says what it plugs into others. */
+    private static final String SERVICES = "META-INF/services/";
+
+    private final JarIndex modules;
+
+    private ServerClasses(Path directory) throws IOException {
+        super(directory.toFile());
+        modules = JarIndex.of(List.of(getURLs()));
+    }
+
+    /** Unpacks the application server's modules into a directory. */
+    static ServerClasses unpack(Path directory) throws IOException {
+        return new ServerClasses(directory);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        String path = name.replace('.', '/') + ".class";
+        JarIndex.Found found = modules.find(path).orElseThrow(() -> new ClassNotFoundException(name));
+        try {
+            definePackageOf(name, found);
+            return define(name, found);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    /** Libraries tell their versions by their packages. */
+    private void definePackageOf(String className, JarIndex.Found found) throws IOException {
+        String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
+        if (getDefinedPackage(name) != null) {
+            return;
+        }
+        Manifest manifest = found.jar().getManifest();
+        if (manifest != null) {
+            definePackage(name, manifest, found.source().getLocation());
+        }
+    }
+
+    private Class<?> define(String name, JarIndex.Found found) throws IOException {
+        JarEntry entry = found.entry();
+        try (InputStream in = found.jar().getInputStream(entry)) {
+            byte[] bytes = in.readNBytes(Math.toIntExact(entry.getSize()));
+            return defineClass(name, bytes, 0, bytes.length, found.source());
+        }
+    }
+
+    /** Most of what is asked for is not here: the application's class loaders ask this one first. */
+    @Override
+    public URL findResource(String name) {
+        return modules.find(name).isEmpty() ? null : super.findResource(name);
+    }
+
+    @Override
+    public Enumeration<URL> findResources(String name) throws IOException {
+        List<URL> found = Collections.list(super.findResources(name));
+        if (name.startsWith(SERVICES)) {
+            found.removeIf(ServerClasses::isDormant);
+        }
+        return Collections.enumeration(found);
+    }
+
+    private static boolean isDormant(URL resource) {
+        String path = resource.getPath();
+        String jar = path.substring(0, path.lastIndexOf("!/"));
+        String module = jar.substring(jar.lastIndexOf('/') + 1);
+        return DORMANT_MODULES.stream().anyMatch(module::startsWith);
+    }
+}

@@ -1,0 +1,61 @@
+package io.mq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LightEarTest {
+
+    private static final byte[] CONTENT = {1, 2, 3};
+
+    @TempDir
+    private Path domain;
+
+    private Path light;
+
+    @BeforeEach
+    void write() throws IOException {
+        byte[] ear = Jars.of(Map.of(
+                "mq-ejb.jar", Jars.of(Map.of("Bean.class", CONTENT)),
+                "lib/plain.jar", Jars.of(Map.of("plain.txt", CONTENT)),
+                "lib/with blank.jar", Jars.of(Map.of("blank.txt", CONTENT)),
+                "lib/users.jar", Jars.of(Map.of("META-INF/beans.xml", new byte[0]))));
+        light = LightEar.write(new ByteArrayInputStream(ear), domain);
+    }
+
+    @Test
+    void modulesAndLibrariesWithBeansStayInside() throws IOException {
+        try (ZipFile ear = new ZipFile(light.toFile())) {
+            assertThat(ear.stream().map(ZipEntry::getName))
+                    .containsExactlyInAnyOrder("mq-ejb.jar", "lib/users.jar", "lib/libraries.jar");
+        }
+    }
+
+    @Test
+    void plainLibrariesAreFoundFromWhereTheEarIsUnpacked() throws IOException {
+        Path referring =
+                Files.createDirectories(domain.resolve("applications/mq/lib")).resolve("libraries.jar");
+        try (ZipFile ear = new ZipFile(light.toFile());
+                InputStream in = ear.getInputStream(ear.getEntry("lib/libraries.jar"))) {
+            Files.copy(in, referring);
+        }
+
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {referring.toUri().toURL()}, null)) {
+            assertThat(loader.getResourceAsStream("plain.txt")).hasBinaryContent(CONTENT);
+            assertThat(loader.getResourceAsStream("blank.txt")).hasBinaryContent(CONTENT);
+        }
+    }
+}
