@@ -7,6 +7,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class MqClient implements AutoCloseable {
 
     /** A server that is silent for longer is passed over, so that others have their turn within the default deadline. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** How much goes to the socket in one system call. With Netty's 64 KiB, publishing costs a third more processor time. */
+    private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     /** How often changed certificates are looked for. */
     private static final Duration CERTIFICATES_INTERVAL = Duration.ofMinutes(1);
@@ -96,6 +100,7 @@ public final class MqClient implements AutoCloseable {
                 .eventLoopGroup(loop.group())
                 .channelType(loop.socketType())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
+                .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .keepAliveTime(builder.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(builder.keepAliveTimeout.toNanos(), TimeUnit.NANOSECONDS)

@@ -11,6 +11,8 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,6 +47,12 @@ public final class GrpcServer implements Closeable {
 
     /** How long a stream may go on that has become forbidden, at the most. */
     private static final Duration LOST_SESSIONS_INTERVAL = Duration.ofSeconds(1);
+
+    /**
+     * How much goes to a socket in one system call. With Netty's 64 KiB, delivery costs both sides a quarter more processor
+     * time; more gains nothing, and stays in memory for a client that has stopped reading.
+     */
+    private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
     /** Channelz answers lists in pages of this size. */
     private static final int CHANNELZ_PAGE = 100;
@@ -169,6 +177,7 @@ public final class GrpcServer implements Closeable {
         return builder.bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(new ConnectionLimit(config.connectionsMax()).applyTo(outlets.applyTo(loops.channels())))
+                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .maxInboundMessageSize(config.frameBytesMax())
                 .decompressorRegistry(Decompressors.ALL)
