@@ -1,11 +1,11 @@
 package io.mq.batch;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads protobuf fields from a stream without a buffer of its own, so that what follows a field stays in the stream.
+ * Reads protobuf fields from a stream. Large fields go from the stream straight to their place, and what follows the message
+ * stays in the stream.
  *
  * <p>Not thread-safe.
  */
@@ -20,11 +20,15 @@ public final class ProtoInput {
 
     private static final int VARINT_BYTES_MAX = 10;
 
-    private final InputStream stream;
+    private final ReadAhead stream;
     private int remaining;
 
     /** @param length bytes of the message, which begins at the stream's position */
     public ProtoInput(InputStream stream, int length) {
+        this(new ReadAhead(stream, length), length);
+    }
+
+    private ProtoInput(ReadAhead stream, int length) {
         this.stream = stream;
         this.remaining = length;
     }
@@ -52,11 +56,7 @@ public final class ProtoInput {
 
     private int read() throws IOException {
         take(1);
-        int b = stream.read();
-        if (b < 0) {
-            throw new EOFException("the message ends early");
-        }
-        return b;
+        return stream.read();
     }
 
     private void take(int bytes) {
@@ -78,9 +78,7 @@ public final class ProtoInput {
     /** Reads exactly so many bytes. */
     public void read(byte[] target, int at, int bytes) throws IOException {
         take(bytes);
-        if (stream.readNBytes(target, at, bytes) < bytes) {
-            throw new EOFException("the message ends early");
-        }
+        stream.read(target, at, bytes);
     }
 
     /** The message whose length comes next; to be read to its end before this one is read on. */
@@ -103,7 +101,7 @@ public final class ProtoInput {
 
     private void skipBytes(int bytes) throws IOException {
         take(bytes);
-        stream.skipNBytes(bytes);
+        stream.skip(bytes);
     }
 
     private static InvalidBatchException malformed(String what) {

@@ -68,7 +68,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
 
     @Override
     public void start(PublishCall call) {
-        PublishStreamInit.Builder opening = init.toBuilder();
+        PublishStreamInit.Builder opening = init.toBuilder().setGatherResults(true);
         if (init.getProducerId() != 0) {
             lives.follow(opening);
         }

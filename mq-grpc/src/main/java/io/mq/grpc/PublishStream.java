@@ -10,8 +10,10 @@ import io.mq.core.session.Session;
 import io.mq.grpc.PublishMarshallers.Frame;
 import io.mq.grpc.PublishMarshallers.Init;
 import io.mq.grpc.PublishMarshallers.StreamRequest;
+import io.mq.proto.FrameResult;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -43,12 +45,16 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     private final InFlightBytes allInFlight;
     private final FrameShares shares;
     private final Runnable onEnded;
+    private final Inbox<Outcome> outcomes;
 
     /** Null until the stream has been opened. */
     private String topic;
 
     private boolean isInitialised;
     private boolean hasProducer;
+
+    /** Whether the client takes several results in one response. */
+    private boolean isGathering;
 
     private int framesInFlight;
     private long bytesInFlight;
@@ -67,6 +73,14 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     /** Whether nothing is read for the sake of a quota. */
     private boolean isPausing;
 
+    /** What has become of a frame: it is published, or there is a failure. */
+    private record Outcome(ReceivedFrame frame, int bytes, Published published, Throwable failure) {
+
+        FrameResult result() {
+            return PublishStreamMessages.result(frame, published, failure);
+        }
+    }
+
     /** @param loop runs things on the thread that serves the call's socket, where this is created */
     PublishStream(
             Session session,
@@ -83,6 +97,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         this.allInFlight = allInFlight;
         this.shares = shares;
         this.onEnded = onEnded;
+        this.outcomes = new Inbox<>(loop, this::answer);
     }
 
     @Override
@@ -128,6 +143,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
         isInitialised = true;
         hasProducer = init.getProducerId() != 0;
+        isGathering = init.getGatherResults();
         var whenStarted = session.startProducer(PublishStreamMessages.opening(init))
                 .whenCompleteAsync((start, failure) -> started(init.getTopic(), start, failure), loop);
     }
@@ -162,8 +178,8 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
         bytesInFlight += bytes;
         allInFlight.add(bytes);
-        var whenAnswered =
-                submit(frame).whenCompleteAsync((published, failure) -> answer(frame, bytes, published, failure), loop);
+        var whenAnswered = submit(frame)
+                .whenComplete((published, failure) -> outcomes.add(new Outcome(frame, bytes, published, failure)));
         readOn();
     }
 
@@ -179,18 +195,29 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
     }
 
-    private void answer(ReceivedFrame frame, int bytes, Published published, Throwable failure) {
-        if (--framesInFlight == 0) {
+    private void answer(List<Outcome> answered) {
+        for (Outcome outcome : answered) {
+            bytesInFlight -= outcome.bytes;
+            allInFlight.remove(outcome.bytes);
+        }
+        framesInFlight -= answered.size();
+        if (framesInFlight == 0) {
             shares.ended();
         }
-        bytesInFlight -= bytes;
-        allInFlight.remove(bytes);
         if (hasEnded) {
             return;
         }
-        call.onNext(PublishStreamMessages.result(frame, published, failure));
+        send(answered.stream().map(Outcome::result).toList());
         endIfDue();
         readOn();
+    }
+
+    private void send(List<FrameResult> results) {
+        if (isGathering && results.size() > 1) {
+            call.onNext(PublishStreamMessages.response(results));
+        } else {
+            results.forEach(result -> call.onNext(PublishStreamMessages.response(result)));
+        }
     }
 
     private void endIfDue() {

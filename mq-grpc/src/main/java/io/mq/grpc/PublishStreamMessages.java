@@ -8,12 +8,14 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.proto.Duplicate;
 import io.mq.proto.FrameResult;
+import io.mq.proto.FrameResults;
 import io.mq.proto.PartitionSequence;
 import io.mq.proto.PublishBatchResponse;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamResponse;
 import io.mq.proto.Written;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -76,7 +78,7 @@ final class PublishStreamMessages {
         return PublishStreamResponse.newBuilder().setReady(ready).build();
     }
 
-    static PublishStreamResponse result(ReceivedFrame frame, Published published, Throwable failure) {
+    static FrameResult result(ReceivedFrame frame, Published published, Throwable failure) {
         FrameResult.Builder result = FrameResult.newBuilder().setFrameId(frame.frameId());
         if (failure != null) {
             result.setPartition(frame.partition().orElse(0)).setFailed(StatusMapping.toFailed(failure));
@@ -91,7 +93,17 @@ final class PublishStreamMessages {
                         .setAppendTime(published.appendTime().toEpochMilli()));
             }
         }
+        return result.build();
+    }
+
+    static PublishStreamResponse response(FrameResult result) {
         return PublishStreamResponse.newBuilder().setResult(result).build();
+    }
+
+    static PublishStreamResponse response(List<FrameResult> results) {
+        return PublishStreamResponse.newBuilder()
+                .setResults(FrameResults.newBuilder().addAllResults(results))
+                .build();
     }
 
     static PublishBatchResponse toProto(Published published) {

@@ -36,9 +36,11 @@ final class Frames extends Conversation<PublishStreamRequest, PublishStreamRespo
     }
 
     PublishStreamReady init(String topic, long producerId) throws InterruptedException {
-        send(PublishStreamRequest.newBuilder()
-                .setInit(PublishStreamInit.newBuilder().setTopic(topic).setProducerId(producerId))
-                .build());
+        return init(PublishStreamInit.newBuilder().setTopic(topic).setProducerId(producerId));
+    }
+
+    PublishStreamReady init(PublishStreamInit.Builder init) throws InterruptedException {
+        send(PublishStreamRequest.newBuilder().setInit(init).build());
         PublishStreamResponse response = next();
         assertThat(response.hasReady()).as("whether %s is ready", response).isTrue();
         return response.getReady();

@@ -15,6 +15,7 @@ import io.mq.proto.PublishFrame;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.PublishStreamResponse;
 import io.mq.proto.RecordBatch;
 import io.mq.proto.TopicConfig;
 import java.time.Duration;
@@ -94,6 +95,30 @@ class PublishStreamTest {
         frames.awaitEnd();
         for (int i = 0; i < 100; i++) {
             assertThat(frames.nextResult().hasWritten()).isTrue();
+        }
+    }
+
+    @Test
+    void resultsThatAreThereTogetherComeInOneResponseWhereThatIsAskedFor() throws Exception {
+        int count = 2_000;
+        Frames frames = open();
+        frames.init(PublishStreamInit.newBuilder().setTopic("t").setGatherResults(true));
+        for (int i = 0; i < count; i++) {
+            frames.send(0, ProducedBatches.of("m" + i));
+        }
+
+        List<FrameResult> results = new ArrayList<>();
+        int responses = 0;
+        for (; results.size() < count; responses++) {
+            PublishStreamResponse response = frames.next();
+            results.addAll(
+                    response.hasResults() ? response.getResults().getResultsList() : List.of(response.getResult()));
+        }
+
+        assertThat(responses).isLessThan(count);
+        assertThat(results).hasSize(count);
+        for (int i = 0; i < count; i++) {
+            assertWritten(results.get(i), i + 1, 0, i);
         }
     }
 

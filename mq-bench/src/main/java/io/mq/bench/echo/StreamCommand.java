@@ -4,12 +4,16 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.mq.bench.wire.SingleMessage;
 import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.FrameResult;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PublishFrame;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.PublishStreamResponse;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** One message per frame of a stream, many in flight: PublishStream beside PingStream. */
 @Command(
@@ -21,6 +25,11 @@ import picocli.CommandLine.Command;
         sortOptions = false)
 public final class StreamCommand extends EchoCommand {
 
+    private static final List<Boolean> ECHOED = List.of(true);
+
+    @Option(names = "--one-by-one", description = "Have each result come in a response of its own.")
+    private boolean isOneByOne;
+
     StreamCommand() {
         super("stream");
     }
@@ -31,10 +40,10 @@ public final class StreamCommand extends EchoCommand {
                 channel,
                 MessageQueueServiceGrpc.getPublishStreamMethod(),
                 PublishStreamRequest.newBuilder()
-                        .setInit(PublishStreamInit.newBuilder().setTopic(topic))
+                        .setInit(PublishStreamInit.newBuilder().setTopic(topic).setGatherResults(!isOneByOne))
                         .build(),
                 frame(payload),
-                answer -> answer.getResult().hasFailed(),
+                StreamCommand::written,
                 messagesInFlight);
     }
 
@@ -42,7 +51,13 @@ public final class StreamCommand extends EchoCommand {
     ClosedLoop echo(Channel channel, ByteString payload, int messagesInFlight) {
         PingRequest request = PingRequest.newBuilder().setPayload(payload).build();
         return new StreamLoop<>(
-                channel, AdminServiceGrpc.getPingStreamMethod(), request, request, answer -> false, messagesInFlight);
+                channel, AdminServiceGrpc.getPingStreamMethod(), request, request, answer -> ECHOED, messagesInFlight);
+    }
+
+    private static List<Boolean> written(PublishStreamResponse response) {
+        List<FrameResult> results =
+                response.hasResults() ? response.getResults().getResultsList() : List.of(response.getResult());
+        return results.stream().map(FrameResult::hasWritten).toList();
     }
 
     /** A frame whose batch has one message. */

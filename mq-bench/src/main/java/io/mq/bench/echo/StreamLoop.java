@@ -6,7 +6,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * All messages on one stream, each of which is answered. The first request opens the stream: the others wait for its
@@ -21,20 +22,26 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     private final MethodDescriptor<Q, A> method;
     private final Q first;
     private final Q request;
-    private final Predicate<A> isRefusal;
+    private final Function<A, List<Boolean>> outcomes;
     private final int inFlight;
 
     private StreamObserver<Q> requests;
     private boolean isOpen;
     private int unanswered;
 
+    /** @param outcomes of an answer: for each request that it is for, whether that has succeeded */
     StreamLoop(
-            Channel channel, MethodDescriptor<Q, A> method, Q first, Q request, Predicate<A> isRefusal, int inFlight) {
+            Channel channel,
+            MethodDescriptor<Q, A> method,
+            Q first,
+            Q request,
+            Function<A, List<Boolean>> outcomes,
+            int inFlight) {
         this.channel = channel;
         this.method = method;
         this.first = first;
         this.request = request;
-        this.isRefusal = isRefusal;
+        this.outcomes = outcomes;
         this.inFlight = inFlight;
     }
 
@@ -48,7 +55,6 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     @Override
     public void onNext(A answer) {
         if (isOpen) {
-            unanswered--;
             take(answer);
         }
         isOpen = true;
@@ -62,10 +68,13 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     }
 
     private void take(A answer) {
-        if (isRefusal.test(answer)) {
-            failed(new IOException("refused: " + answer));
-        } else {
-            answered();
+        for (boolean hasSucceeded : outcomes.apply(answer)) {
+            unanswered--;
+            if (hasSucceeded) {
+                answered();
+            } else {
+                failed(new IOException("refused: " + answer));
+            }
         }
     }
 

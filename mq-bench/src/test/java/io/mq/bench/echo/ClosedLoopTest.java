@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +60,7 @@ class ClosedLoopTest {
                 AdminServiceGrpc.getPingStreamMethod(),
                 REQUEST,
                 REQUEST,
-                answer -> answer.getNodeId().equals("refused"),
+                answer -> List.of(!answer.getNodeId().equals("refused")),
                 IN_FLIGHT);
     }
 
