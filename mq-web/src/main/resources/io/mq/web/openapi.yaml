@@ -1861,7 +1861,7 @@ components:
         backoff: { type: string, description: "After the first nack without a delay, doubled after each further one; 1s at first" }
         backoffMax: { type: string, description: "5m at first" }
         afterLastAttempt: { type: string, enum: [dead_letter, park_key] }
-        brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "A partition pauses where more of its last 100 keys have failed for good; 80 at first" }
+        brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "A partition pauses where more percent of its recent keys have failed for good; 80 at first" }
     QueueTopic:
       type: object
       required: [topic, ready, leased, delayed, blocked, parked, dead, oldestAge, acknowledged, filtered, expired, removed, stateBytes, redrive]

@@ -4,7 +4,6 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Keeps a broken consumer from emptying a partition into its dead letters. While it is on, single messages try whether work succeeds again. */
@@ -12,17 +11,28 @@ final class Brake {
     private static final int KEYS = 100;
     private static final long TRIAL_MILLIS = 10_000;
 
+    /** Fewer failed keys are bad messages sooner than a broken consumer, unless the group's percentage is lower still. */
+    private static final int FAILED_KEYS_MIN = 10;
+
     /** So that two good trials release the default brake, and one good message among ten does not for long. */
     private static final int FORGIVEN_BY_TRIAL = 10;
 
     /** Whether each of the last keys has failed for good, the oldest first; empty while none has. */
     private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
+    /**
+     * Acks from before the first of {@link #recent}, each taken for a key: a healthy queue need not note its keys, and a few bad
+     * messages in a row do not stop it. Each later outcome displaces one. Invariant: earlierAcks + recent.size() <= KEYS.
+     */
+    private int earlierAcks;
+
     private int failures;
     private long nextTrial;
 
     boolean isOn(RetryPolicy retries) {
-        return failures > retries.brakePercent();
+        int percent = retries.brakePercent();
+        return failures >= Math.min(FAILED_KEYS_MIN, percent + 1)
+                && 100 * failures > percent * (earlierAcks + recent.size());
     }
 
     /** How many messages may be leased. */
@@ -45,10 +55,11 @@ final class Brake {
 
     void succeeded(Slot slot, RetryPolicy retries) {
         if (failures == 0) {
+            earlierAcks = Math.min(earlierAcks + 1, KEYS);
             return;
         }
         if (isOn(retries)) {
-            List.copyOf(recent.keySet()).stream().limit(FORGIVEN_BY_TRIAL).forEach(this::forget);
+            forgiveOldest();
             nextTrial = 0;
         }
         note(keyOf(slot), false);
@@ -57,7 +68,17 @@ final class Brake {
         }
     }
 
+    private void forgiveOldest() {
+        int left = Math.max(0, failures - FORGIVEN_BY_TRIAL);
+        for (Map.Entry<Long, Boolean> each : recent.entrySet()) {
+            if (failures > left && each.setValue(false)) {
+                failures--;
+            }
+        }
+    }
+
     void release() {
+        earlierAcks += recent.size() - failures;
         recent.clear();
         failures = 0;
         nextTrial = 0;
@@ -68,6 +89,7 @@ final class Brake {
     }
 
     private void note(long key, boolean hasFailed) {
+        earlierAcks = Math.max(0, earlierAcks - 1);
         forget(key);
         if (recent.size() == KEYS) {
             forget(recent.keySet().iterator().next());
@@ -82,7 +104,8 @@ final class Brake {
 
     void pack(Packer out) {
         out.add(nextTrial)
-                .addAll(recent.entrySet(), each -> out.add(each.getKey()).add(each.getValue()));
+                .addAll(recent.entrySet(), each -> out.add(each.getKey()).add(each.getValue()))
+                .add(earlierAcks);
     }
 
     void load(Unpacker in) {
@@ -90,5 +113,6 @@ final class Brake {
         for (int rest = in.nextInt(); rest > 0; rest--) {
             note(in.nextLong(), in.nextFlag());
         }
+        earlierAcks = in.nextInt();
     }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
  * What a queue group does with messages that fail.
  *
  * @param backoff after the first failed attempt; doubled after each further one, up to {@code backoffMax}
- * @param brakePercent a partition pauses where more of its last 100 keys than this have failed for good
+ * @param brakePercent a partition pauses where a larger share of its recent keys than this have failed for good
  */
 public record RetryPolicy(
         int maxAttempts, Duration backoff, Duration backoffMax, AfterLastAttempt afterLastAttempt, int brakePercent) {

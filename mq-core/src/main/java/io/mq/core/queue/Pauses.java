@@ -44,7 +44,7 @@ final class Pauses {
         return paused(
                 topic,
                 queue,
-                "the brake is on, since most of its last 100 keys have failed for good. One message is tried every 10 s; mend the consumer, or release the brake by starting or resuming a redrive");
+                "the brake is on, since most of its recent keys have failed for good. One message is tried every 10 s; mend the consumer, or release the brake by starting or resuming a redrive");
     }
 
     private static String paused(Topic topic, QueueId queue, String why) {

@@ -163,6 +163,42 @@ class QueuesTest extends QueueFixture {
                 .contains("brake");
         assertThat(explain(400).text()).contains("brake");
         settle(trial, Action.ACK);
+        List<LeasedMessage> second = receive(100);
+        assertThat(second).hasSize(1);
+        settle(second, Action.ACK);
+        assertThat(receive(100)).hasSize(100);
+    }
+
+    @Test
+    void brakeStopsAPartitionOfFewKeysHoweverWellItWentBefore() throws IOException {
+        publish(1000, i -> record("k" + i % 20, "m"));
+        IntStream.range(0, 10).forEach(i -> settle(receive(20), Action.ACK));
+
+        IntStream.range(0, 5).forEach(i -> settle(receive(20), Action.REJECT));
+        fixture.restart();
+
+        assertThat(figures().pauses()).singleElement().asString().contains("brake");
+        assertThat(receive(20)).hasSize(1);
+    }
+
+    @Test
+    void brakeNeedsTenFailedKeys() {
+        publish(20, i -> record("k" + i, "m"));
+
+        settle(receive(9), Action.REJECT);
+        assertThat(figures().pauses()).isEmpty();
+        settle(receive(1), Action.REJECT);
+        assertThat(figures().pauses()).hasSize(1);
+    }
+
+    @Test
+    void someBadMessagesInARowDoNotStopAHealthyPartition() throws IOException {
+        publish(300, i -> record("k" + i, "m"));
+        settle(receive(100), Action.ACK);
+        fixture.restart();
+
+        settle(receive(80), Action.REJECT);
+
         assertThat(receive(100)).hasSize(100);
     }
 
