@@ -141,13 +141,19 @@ public final class Backlog {
 
     private boolean fits(Source source, Purpose purpose) {
         Slot slot = slots.find(source.offset());
-        return slot != null
-                && slot.content(id.partition()).equals(source.content())
-                && switch (purpose) {
-                    case BURY -> slot.status == Status.UNBURIED;
-                    case EDIT -> slot.status.isEditable();
-                    case KEEP -> true;
-                };
+        if (slot == null) {
+            return false;
+        }
+        boolean isContent = slot.content(id.partition()).equals(source.content());
+        return switch (purpose) {
+            case BURY -> isContent && slot.status == Status.UNBURIED;
+            case EDIT -> isContent && slot.status.isEditable();
+            case KEEP -> isContent || isOriginal(slot, source);
+        };
+    }
+
+    private static boolean isOriginal(Slot slot, Source source) {
+        return slot.notes.original().equals(Optional.of(source.content()));
     }
 
     /** @param baseOffset where the command's batch was appended */
@@ -159,11 +165,15 @@ public final class Backlog {
                 continue;
             }
             Slot slot = slots.find(source.offset());
+            if (isOriginal(slot, source)) {
+                slots.note(slot, slot.notes.originalAt(copy));
+                continue;
+            }
             slot.bytes = source.bytes();
-            if (command.purpose() == Purpose.BURY) {
-                slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy));
-            } else {
-                slots.note(slot, slot.notes.copied(copy, command.purpose() == Purpose.EDIT));
+            switch (command.purpose()) {
+                case BURY -> slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy));
+                case EDIT -> slots.note(slot, slot.notes.edited(source.content(), copy));
+                case KEEP -> slots.note(slot, slot.notes.contentAt(copy));
             }
         }
     }
@@ -184,27 +194,41 @@ public final class Backlog {
 
     /** The lowest offset of a log that has to stay until its record is copied; {@link Long#MAX_VALUE} for none. */
     public synchronized long firstNeeded(PartitionId log) {
-        return storedIn(log, Long.MAX_VALUE)
-                .filter(this::needsRecord)
-                .mapToLong(slot -> slot.content(id.partition()).offset())
+        return needed(log, Long.MAX_VALUE)
+                .mapToLong(need -> need.place.offset())
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Some of the messages that keep a log from starting at an offset. */
+    /** Some of the records that keep a log from starting at an offset, each as the content of its message. */
     public synchronized List<Item> needing(PartitionId log, long start, int max) {
-        return storedIn(log, start)
-                .filter(this::needsRecord)
+        return needed(log, start)
+                .filter(need -> !goesWith(need.slot, log, start))
                 .limit(max)
-                .map(this::itemOf)
+                .map(need -> itemOf(need.slot, need.place))
                 .toList();
     }
 
-    private Stream<Slot> storedIn(PartitionId log, long before) {
-        return slots.all().filter(slot -> {
+    private record Need(Slot slot, Place place) {}
+
+    private Stream<Need> needed(PartitionId log, long start) {
+        return slots.all().mapMulti((slot, needs) -> {
             Place content = slot.content(id.partition());
-            return content.log().equals(log) && content.offset() < before;
+            if (content.isBefore(log, start) && needsRecord(slot)) {
+                needs.accept(new Need(slot, content));
+            }
+            slot.notes
+                    .original()
+                    .filter(original -> original.isBefore(log, start))
+                    .ifPresent(original -> needs.accept(new Need(slot, original)));
         });
+    }
+
+    /** A dead message lasts as long as its letter, edited or not. */
+    private boolean goesWith(Slot slot, PartitionId log, long start) {
+        return slot.status == Status.BURIED
+                ? slot.notes.deadLetter().orElseThrow().isBefore(log, start)
+                : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
     }
 
     /** Retention takes what nobody has touched, as it does from log groups, and dead letters when their time is over. */
@@ -220,8 +244,8 @@ public final class Backlog {
 
     /** A log gives up what is not needed below an offset: the partition's own, a side log, or that of its dead letters. */
     public synchronized void truncated(PartitionId log, long start) {
-        storedIn(log, start)
-                .filter(slot -> !needsRecord(slot))
+        slots.all()
+                .filter(slot -> goesWith(slot, log, start))
                 .toList()
                 .forEach(slot ->
                         transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED));
@@ -238,7 +262,7 @@ public final class Backlog {
                         .deadLetter()
                         .filter(letter -> letter.log().equals(log))
                         .isPresent())
-                .forEach(slot -> slots.note(slot, slot.notes.withoutDeadLetter()));
+                .forEach(slot -> slots.note(slot, slot.notes.withoutDeadLetters(log)));
     }
 
     // --- views ---
@@ -304,6 +328,10 @@ public final class Backlog {
     }
 
     private Item itemOf(Slot slot) {
+        return itemOf(slot, slot.content(id.partition()));
+    }
+
+    private Item itemOf(Slot slot, Place content) {
         return new Item(
                 slot.offset,
                 slot.status,
@@ -312,7 +340,7 @@ public final class Backlog {
                 slot.time,
                 Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
                 slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
-                slot.content(id.partition()),
+                content,
                 slot.notes);
     }
 

@@ -2,6 +2,7 @@ package io.mq.core.backlog;
 
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.Optional;
  *
  * @param reason what its consumer has said last
  * @param copy what is delivered in the place of its own record
+ * @param original what it was before its first edit; empty too where that was deleted with the dead letters
  * @param isSelected whether a redrive has yet to come to it
  */
 public record Notes(
@@ -21,27 +23,38 @@ public record Notes(
         Optional<Place> deadLetter,
         Optional<Place> copy,
         boolean isEdited,
+        Optional<Place> original,
         boolean isSelected) {
     static final Notes NONE = expiring(Expiry.NEVER);
 
     static Notes expiring(long at) {
-        return new Notes(at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, false);
+        return new Notes(at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, Optional.empty(), false);
     }
 
     Notes failed(Optional<Cause> newCause, String newReason) {
-        return new Notes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, isSelected);
+        return new Notes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, original, isSelected);
     }
 
-    /** The dead letter has the reason from here on. */
+    /** The dead letter has the reason from here on, and the content unless that is an edit. */
     Notes buried(Place place) {
-        return new Notes(expiresAt, cause, "", Optional.of(place), Optional.empty(), false, isSelected);
+        Optional<Place> edit = copy.filter(any -> isEdited);
+        return new Notes(expiresAt, cause, "", Optional.of(place), edit, isEdited, original, isSelected);
     }
 
-    Notes copied(Place place, boolean differs) {
-        return new Notes(expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited || differs, isSelected);
+    Notes edited(Place before, Place after) {
+        Optional<Place> first = isEdited ? original : Optional.of(before);
+        return new Notes(expiresAt, cause, reason, deadLetter, Optional.of(after), true, first, isSelected);
     }
 
-    Notes withoutDeadLetter() {
+    Notes contentAt(Place place) {
+        return new Notes(expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited, original, isSelected);
+    }
+
+    Notes originalAt(Place place) {
+        return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected);
+    }
+
+    Notes withoutDeadLetters(PartitionId log) {
         return new Notes(
                 expiresAt,
                 cause,
@@ -49,16 +62,18 @@ public record Notes(
                 Optional.empty(),
                 copy.equals(deadLetter) ? Optional.empty() : copy,
                 isEdited,
+                original.filter(place -> !place.log().equals(log)),
                 isSelected);
     }
 
     Notes selected(boolean is) {
-        return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, is);
+        return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, original, is);
     }
 
     /** Retention may have taken its own record by now, and whoever brings it back wants it though its time to live is over. */
     Notes revived() {
-        return new Notes(Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, false);
+        return new Notes(
+                Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, original, false);
     }
 
     boolean isEmpty() {
@@ -76,6 +91,7 @@ public record Notes(
                 .addOptional(deadLetter, out::add)
                 .addOptional(copy, out::add)
                 .add(isEdited)
+                .addOptional(original, out::add)
                 .add(isSelected);
     }
 
@@ -87,6 +103,7 @@ public record Notes(
                 in.nextOptional(in::nextPlace),
                 in.nextOptional(in::nextPlace),
                 in.nextFlag(),
+                in.nextOptional(in::nextPlace),
                 in.nextFlag());
     }
 }

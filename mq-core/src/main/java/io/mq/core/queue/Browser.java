@@ -82,10 +82,7 @@ final class Browser {
         PartitionId partition = backlog.id().partition();
         Optional<Record> original = item.notes().isEdited()
                 ? context.records()
-                        .content(topic, new Place(partition, item.offset()))
-                        .or(() -> item.notes()
-                                .deadLetter()
-                                .flatMap(letter -> context.records().content(topic, letter)))
+                        .content(topic, item.notes().original().orElseGet(() -> new Place(partition, item.offset())))
                 : Optional.empty();
         return context.records()
                 .content(topic, item.content())

@@ -58,6 +58,10 @@ public final class Queues {
         return operations;
     }
 
+    StateView state() {
+        return context.state();
+    }
+
     public QueueKeeper keeper() {
         return keeper;
     }

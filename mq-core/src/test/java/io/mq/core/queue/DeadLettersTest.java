@@ -10,9 +10,12 @@ import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.Lane;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Settlement.Action;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,6 +98,91 @@ class DeadLettersTest extends QueueFixture {
         redrive(RedriveRequest.Action.START);
         assertThat(texts(receive(1))).containsExactly("right");
         assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("wrong");
+    }
+
+    private void edit(String payload) {
+        queues().operations()
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes(payload)), List.of())
+                .join();
+    }
+
+    private void assertListed(DeliveryState state, String payload, String original) {
+        ListedMessage listed = queues().operations()
+                .list(TOPIC, GROUP, new Listing.Request(state, "", 0, ""))
+                .join()
+                .messages()
+                .get(0);
+        assertThat(text(listed.message().record())).isEqualTo(payload);
+        assertThat(listed.original().map(QueueFixture::text)).contains(original);
+    }
+
+    private SegmentLog kept() {
+        StateView state = queues().state();
+        return state.log(state.requireTopic(TOPIC).partition(0).side(Lane.KEPT)).orElseThrow();
+    }
+
+    private void outliveRetention() {
+        long end = fixture.publish(TOPIC, "unread").offset() + 1;
+        fixture.passTime(Duration.ofDays(8));
+        await().until(() -> logStart(TOPIC) == end);
+    }
+
+    @Test
+    void editKeepsAnOriginalThatRetentionHasMoved() throws IOException {
+        publish(record("wrong"));
+        settle(receive(1), Action.PARK);
+        outliveRetention();
+
+        edit("right");
+        // Else the record would be found among those that were read lately.
+        fixture.restart();
+
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+    }
+
+    @Test
+    void originalOutlastsRetentionAndFurtherEdits() throws IOException {
+        publish(record("wrong"));
+        settle(receive(1), Action.PARK);
+        edit("better");
+        edit("right");
+
+        outliveRetention();
+        fixture.restart();
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+
+        long keptEnd = kept().end();
+        fixture.passTime(Duration.ofDays(2));
+        await().until(() -> kept().start() >= keptEnd);
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+    }
+
+    @Test
+    void originalOutlastsASecondDeathAndItsFirstLetter() {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+        edit("no better");
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.PARK);
+        outliveRetention();
+        await().until(() -> logStart(LETTERS) == 1);
+
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.REJECT);
+
+        assertListed(DeliveryState.DEAD, "no better", "wrong");
+    }
+
+    @Test
+    void editedDeadMessageGoesWithItsLetter() {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+        edit("right");
+
+        fixture.passTime(Duration.ofDays(8));
+
+        awaitCount(DeliveryState.DEAD, 0);
+        await().until(() -> logStart(LETTERS) == 1 && kept().start() == kept().end());
     }
 
     @Test
