@@ -113,7 +113,7 @@ public final class QueueAdmin {
     /**
      * Starts a job that hands the group all again that is dead or parked at this moment, or adds to one that has not ended.
      *
-     * @param perSecond messages of each partition; 0 for 1000
+     * @param perSecond messages of all partitions together; 0 for 1000
      */
     public CompletableFuture<RedriveProgress> redriveAll(int perSecond) {
         return send(job(Action.START).setPerSecond(perSecond));

@@ -35,7 +35,7 @@ final class KilledQueues {
     /** For each partition: a redrive of ten seconds. */
     private static final int DEAD = 20;
 
-    private static final int REDRIVEN_PER_SECOND = 2;
+    private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
 
     final TestQueue gaps;
     final TestQueue delayed;

@@ -2008,7 +2008,7 @@ components:
       properties:
         action: { type: string, enum: [start, stop, resume, cancel, show], description: "start where it is missing" }
         messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Of start, 1 to 1000; all that are dead or parked now where it is missing" }
-        perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Of start, for each partition; 1000 where it is missing" }
+        perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Of start, for all partitions together; 1000 where it is missing" }
         cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only dead messages that have failed so" }
         reason: { type: string, description: "Only dead messages with exactly this reason; empty for those without one" }
     RedriveJob:

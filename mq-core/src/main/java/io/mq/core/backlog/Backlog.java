@@ -366,6 +366,11 @@ public final class Backlog {
         return job.progress();
     }
 
+    /** How many a redrive would have left here once it has selected these offsets, or all. */
+    public synchronized int redriveRemainingWith(Optional<List<Long>> offsets) {
+        return job.remainingWith(offsets);
+    }
+
     /** An estimate. */
     public synchronized long heapBytes() {
         return EMPTY_HEAP_BYTES + slots.heapBytes() + order.heapBytes() + history.heapBytes();

@@ -7,22 +7,28 @@ import io.mq.core.message.Unpacker;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Which dead and parked messages are to come again, and at which pace. They come by offset, and so in the order of their keys. */
 final class RedriveJob {
     /** Time in which nothing was applied is not made up for beyond this. */
-    private static final long BURST_MILLIS = 1000;
+    private static final long BURST_NANOS = 1_000_000_000;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Slots slots;
     private final NavigableSet<Long> selected = new TreeSet<>();
     private State state = State.NONE;
-    private int perSecond;
     private long redriven;
 
+    /** From one message of this partition to the next. */
+    private long intervalNanos = 1;
+
     /** Up to when the pace is used up. */
-    private long usedUntil;
+    private long usedUntilNanos;
 
     RedriveJob(Slots slots) {
         this.slots = slots;
@@ -34,6 +40,7 @@ final class RedriveJob {
             case START -> {
                 redriven = 0;
                 select(command);
+                usedUntilNanos = command.now() * NANOS_PER_MILLI - BURST_NANOS - headStartNanos(command);
             }
             case ADD -> select(command);
             case STOP -> turn(State.STOPPED);
@@ -58,8 +65,30 @@ final class RedriveJob {
             slots.note(slot, slot.notes.selected(true));
         });
         state = selected.isEmpty() ? State.FINISHED : State.RUNNING;
-        perSecond = command.perSecond();
-        usedUntil = command.now() - BURST_MILLIS;
+        long jobNanos =
+                TimeUnit.SECONDS.toNanos(Math.max(command.jobMessages(), selected.size())) / command.perSecond();
+        intervalNanos = Math.max(1, jobNanos / Math.max(1, selected.size()));
+    }
+
+    /** Steps of the golden ratio spread any number of partitions over an interval, so that their messages do not all come at once. */
+    private long headStartNanos(RedriveCommand command) {
+        return intervalNanos / 1000 * (command.queue().partition().partition() * 618L % 1000);
+    }
+
+    /** How many it would have left with a further selection, as in {@link RedriveCommand}. */
+    int remainingWith(Optional<List<Long>> offsets) {
+        if (offsets.isEmpty()) {
+            return Stream.of(Status.values())
+                    .filter(Status::isSetAside)
+                    .mapToInt(slots::count)
+                    .sum();
+        }
+        return selected.size()
+                + (int) offsets.get().stream()
+                        .distinct()
+                        .map(slots::find)
+                        .filter(slot -> slot != null && slot.status.isSetAside() && !slot.notes.isSelected())
+                        .count();
     }
 
     /** Has the job leave a slot alone. */
@@ -75,7 +104,12 @@ final class RedriveJob {
     }
 
     long allowance(long now) {
-        return state == State.RUNNING ? Math.min(now - usedUntil, BURST_MILLIS) * perSecond / 1000 : 0;
+        return state == State.RUNNING ? unusedNanos(now) / intervalNanos : 0;
+    }
+
+    /** A burst, and what has gone by of one more interval. */
+    private long unusedNanos(long now) {
+        return Math.min(now * NANOS_PER_MILLI - usedUntilNanos, BURST_NANOS + intervalNanos - 1);
     }
 
     /** Those whose turn it is. */
@@ -85,7 +119,7 @@ final class RedriveJob {
             return List.of();
         }
         List<Slot> taken = selected.stream().limit(allowance).map(slots::find).toList();
-        usedUntil = now;
+        usedUntilNanos = now * NANOS_PER_MILLI - unusedNanos(now) % intervalNanos;
         redriven += taken.size();
         return taken;
     }
@@ -95,13 +129,13 @@ final class RedriveJob {
     }
 
     void pack(Packer out) {
-        out.add(state).add(perSecond).add(redriven).add(usedUntil);
+        out.add(state).add(intervalNanos).add(redriven).add(usedUntilNanos);
     }
 
     void load(Unpacker in) {
         state = in.nextOf(State.values());
-        perSecond = in.nextInt();
+        intervalNanos = in.nextLong();
         redriven = in.nextLong();
-        usedUntil = in.nextLong();
+        usedUntilNanos = in.nextLong();
     }
 }

@@ -10,8 +10,11 @@ import java.util.Optional;
  * Steers the job that hands a queue its dead and parked messages again; answers how many it has left.
  *
  * @param offsets that are selected; empty for all
+ * @param perSecond of the whole job, which its partitions share by how many messages each has
+ * @param jobMessages how many the job has left in all partitions, with those that are selected here
  */
-public record RedriveCommand(QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond)
+public record RedriveCommand(
+        QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond, int jobMessages)
         implements PackedCommand<Integer> {
 
     /** Stored by position. */
@@ -35,7 +38,8 @@ public record RedriveCommand(QueueId queue, long now, Step step, Optional<List<L
                 .add(now)
                 .add(step)
                 .addOptional(offsets, some -> out.addAll(some, out::add))
-                .add(perSecond);
+                .add(perSecond)
+                .add(jobMessages);
     }
 
     static RedriveCommand unpack(Unpacker in) {
@@ -44,6 +48,7 @@ public record RedriveCommand(QueueId queue, long now, Step step, Optional<List<L
                 in.nextLong(),
                 in.nextOf(Step.values()),
                 in.nextOptional(() -> in.nextList(in::nextLong)),
+                in.nextInt(),
                 in.nextInt());
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -159,17 +160,19 @@ public final class QueueOperations {
         Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
         Optional<Map<PartitionId, List<Long>>> selection =
                 Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());
-        return QueueContext.all(context.state().backlogs(group, topic).stream()
+        Function<QueueId, Optional<List<Long>>> offsets =
+                queue -> selection.map(some -> some.getOrDefault(queue.partition(), List.of()));
+        List<Backlog> backlogs = context.state().backlogs(group, topic);
+        int jobMessages = backlogs.stream()
+                .mapToInt(backlog -> backlog.redriveRemainingWith(offsets.apply(backlog.id())))
+                .sum();
+        return QueueContext.all(backlogs.stream()
                 .map(Backlog::id)
                 .map(queue -> context.submit(
                         topic,
                         queue,
                         new RedriveCommand(
-                                queue,
-                                context.now(),
-                                step,
-                                selection.map(some -> some.getOrDefault(queue.partition(), List.of())),
-                                request.perSecond())))
+                                queue, context.now(), step, offsets.apply(queue), request.perSecond(), jobMessages)))
                 .toList());
     }
 }

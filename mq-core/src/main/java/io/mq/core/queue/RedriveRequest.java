@@ -7,7 +7,7 @@ import java.util.List;
  * What is to become of the job that hands a group its dead and parked messages again.
  *
  * @param messages of a start; none for all that are dead or parked at this moment
- * @param perSecond of a start, for each partition; 0 means 1000
+ * @param perSecond of a start, for all partitions together; 0 means 1000
  */
 public record RedriveRequest(Action action, List<MessagePlace> messages, int perSecond) {
     public enum Action {

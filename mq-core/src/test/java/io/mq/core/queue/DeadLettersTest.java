@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Lane;
 import io.mq.core.message.Topic;
@@ -19,8 +21,10 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -206,6 +210,59 @@ class DeadLettersTest extends QueueFixture {
                 .isEqualTo(new RedriveProgress(RedriveProgress.State.CANCELLED, 30, 0));
         fixture.passTime(Duration.ofSeconds(5));
         assertThat(receive(50)).hasSize(20);
+    }
+
+    private RedriveProgress redriveAll(int perSecond) {
+        return queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), perSecond))
+                .join();
+    }
+
+    /** A resume makes each partition look at its clock. */
+    private long redrivenAfterTenths(int tenthsOfSeconds) {
+        for (int i = 0; i < tenthsOfSeconds; i++) {
+            fixture.passTime(Duration.ofMillis(100));
+            redrive(RedriveRequest.Action.RESUME);
+        }
+        return redrive(RedriveRequest.Action.SHOW).redriven();
+    }
+
+    @Test
+    void redriveLosesNoFractionsOfItsPace() {
+        publish(50, i -> record("m"));
+        settle(receive(50), Action.REJECT);
+
+        assertThat(redriveAll(15).redriven()).isEqualTo(15);
+        assertThat(redrivenAfterTenths(20)).isEqualTo(45);
+    }
+
+    @Test
+    void partitionsShareTheRedrivesPace() {
+        fixture.broker().topics().alter(TOPIC, 4, TopicConfig.DEFAULTS).join();
+        for (int partition = 0; partition < 4; partition++) {
+            RecordBatch batch = RecordBatch.of(Collections.nCopies(partition == 0 ? 9 : 3, record("m")));
+            fixture.broker()
+                    .batchPublisher()
+                    .publish(TOPIC, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW)
+                    .join();
+        }
+        await().until(() -> {
+            settle(receive(18), Action.REJECT);
+            return figures().count(DeliveryState.DEAD) == 18;
+        });
+
+        assertThat(redriveAll(2).redriven()).isBetween(1L, 3L);
+        assertThat(redrivenAfterTenths(30)).isBetween(7L, 9L);
+        assertThat(redrivenAfterTenths(50)).isEqualTo(18);
+    }
+
+    @Test
+    void addingToARedriveDoesNotHurryIt() {
+        publish(50, i -> record("m"));
+        settle(receive(50), Action.REJECT);
+        redriveAll(10);
+
+        assertThat(redriveAll(10).redriven()).isEqualTo(10);
     }
 
     @Test

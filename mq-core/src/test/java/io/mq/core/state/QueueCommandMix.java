@@ -92,7 +92,8 @@ public final class QueueCommandMix {
                         now,
                         any(random, Step.values()),
                         Optional.of(List.of(offset)).filter(any -> random.nextBoolean()),
-                        1),
+                        1,
+                        3),
                 new MirrorTopicCommand(partition.topicId(), now),
                 new ScheduleCommand(side, now, batch),
                 new UnscheduleCommand(

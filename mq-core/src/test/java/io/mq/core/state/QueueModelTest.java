@@ -270,7 +270,7 @@ class QueueModelTest {
         }
 
         private void redrive() {
-            commit(new RedriveCommand(QUEUE, now, Step.START, Optional.empty(), 1000));
+            commit(new RedriveCommand(QUEUE, now, Step.START, Optional.empty(), 1000, 0));
             model.redrive();
         }
 
