@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
@@ -14,7 +15,9 @@ import io.mq.proto.ReceiveResponse;
 import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -71,12 +74,21 @@ final class QueueMessages {
 
     static CompletableFuture<SettleResponse> settle(
             Session session, String topic, String group, List<io.mq.proto.Settlement> asked) {
-        return session.queues()
-                .settle(
-                        topic,
-                        group,
-                        asked.stream().map(QueueMessages::settlement).toList())
-                .thenApply(results -> toProto(asked, results));
+        Bounds.require("settlements", asked.size(), 0, Settlement.PER_CALL_MAX);
+        List<Settlement> understood = new ArrayList<>(asked.size());
+        Settlement.Result[] results = new Settlement.Result[asked.size()];
+        for (int i = 0; i < results.length; i++) {
+            try {
+                understood.add(settlement(asked.get(i)));
+            } catch (BrokerException e) {
+                results[i] = Settlement.Result.of(e);
+            }
+        }
+        return session.queues().settle(topic, group, understood).thenApply(settled -> {
+            Iterator<Settlement.Result> next = settled.iterator();
+            Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
+            return toProto(asked, Arrays.asList(results));
+        });
     }
 
     private static Settlement settlement(io.mq.proto.Settlement asked) {
@@ -92,7 +104,7 @@ final class QueueMessages {
         for (int i = 0; i < results.size(); i++) {
             SettleResult.Builder result = SettleResult.newBuilder()
                     .setToken(asked.get(i).getToken())
-                    .setAction(asked.get(i).getAction());
+                    .setActionValue(asked.get(i).getActionValue());
             results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
             results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
             answer.addResults(result);

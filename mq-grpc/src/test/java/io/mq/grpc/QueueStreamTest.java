@@ -26,6 +26,7 @@ import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.Settlements;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -220,6 +221,38 @@ class QueueStreamTest {
         assertThat(results.getResultsList())
                 .extracting(result -> result.getFailed().getReason())
                 .containsExactly("INVALID_FIELD", "INVALID_FIELD", "", "LEASE_LOST");
+    }
+
+    @Test
+    void settlementThatIsNotUnderstoodFailsNeitherItsNeighboursNorItsStream() throws Exception {
+        server.publish("t", "a");
+        Work work = ready(init(1));
+        Settlement ack = settlement(work.leased().get(0).getToken(), Action.ACK);
+
+        work.send(ConsumeRequest.newBuilder()
+                .setSettle(Settlements.newBuilder()
+                        .addSettlements(ack.toBuilder().clearAction())
+                        .addSettlements(ack.toBuilder().setActionValue(99))
+                        .addSettlements(ack)
+                        .addSettlements(ack.toBuilder().setDelay(Times.toProto(Duration.ofSeconds(-1)))))
+                .build());
+
+        assertThat(work.next().getSettled().getResultsList())
+                .extracting(result -> result.getFailed().getReason())
+                .containsExactly("INVALID_FIELD", "INVALID_FIELD", "", "INVALID_FIELD");
+        server.publish("t", "b");
+        assertThat(work.leased()).hasSize(1);
+    }
+
+    @Test
+    void settlementsThatAreNotUnderstoodCountTowardsTheBound() {
+        SettleRequest request = SettleRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .addAllSettlements(Collections.nCopies(1001, Settlement.getDefaultInstance()))
+                .build();
+
+        assertThatCall(() -> server.queue().settle(request)).names("settlements");
     }
 
     @Test

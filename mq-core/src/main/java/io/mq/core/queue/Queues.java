@@ -112,7 +112,7 @@ public final class Queues {
     /** Answers a result for each, in their order. */
     public CompletableFuture<List<Settlement.Result>> settle(
             String topicName, String group, List<Settlement> settlements) {
-        Bounds.require("settlements", settlements.size(), 0, QueueContext.MESSAGES_MAX);
+        Bounds.require("settlements", settlements.size(), 0, Settlement.PER_CALL_MAX);
         CompletableFuture<Topic> known = context.state().settings(group).isQueue()
                 ? context.host().topic(topicName)
                 : context.upToDate(group, topicName);

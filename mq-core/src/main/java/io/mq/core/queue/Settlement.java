@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param reason for people; empty for none
  */
 public record Settlement(String token, Action action, Optional<Duration> delay, String reason) {
+    public static final int PER_CALL_MAX = QueueContext.MESSAGES_MAX;
+
     private static final int REASON_CHARS_MAX = 1000;
 
     public enum Action {
@@ -36,7 +38,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
             return new Result(Optional.of(state), Optional.empty());
         }
 
-        static Result of(BrokerException failure) {
+        public static Result of(BrokerException failure) {
             return new Result(Optional.empty(), Optional.of(failure));
         }
     }
