@@ -43,6 +43,9 @@ final class Dispatcher {
     /** After a lease has failed. */
     private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
 
+    /** With more blocked messages, keys let only a few of the unread ones out at a time, and those are for all to share. */
+    private static final int BLOCKED_FEW = 100;
+
     private final QueueContext context;
     private final String group;
     private final Consumer<Member> onLeft;
@@ -64,8 +67,11 @@ final class Dispatcher {
         OptionalLong crowdedSince = OptionalLong.empty();
     }
 
-    /** @param unread how many more it may take in */
-    private record Offer(QueueId queue, Source source, Outlook outlook, int unread) {
+    /**
+     * @param unread how many more it may take in
+     * @param fairShare what would fall to each member of all that waits, in this round and later ones; 1 at least
+     */
+    private record Offer(QueueId queue, Source source, Outlook outlook, int unread, int fairShare) {
         int messages() {
             return Math.min(outlook.ready() + unread, outlook.allowance());
         }
@@ -167,7 +173,11 @@ final class Dispatcher {
                 Outlook outlook = backlog.outlook(now, retries);
                 Source source = sources.computeIfAbsent(partition, first -> new Source());
                 Offer offer = new Offer(
-                        backlog.id(), source, outlook, context.intake().room(backlog.id(), outlook));
+                        backlog.id(),
+                        source,
+                        outlook,
+                        context.intake().room(backlog.id(), outlook),
+                        fairShare(backlog.id(), outlook));
                 boolean isResting =
                         source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
                 if (!isResting && (offer.messages() > 0 || outlook.isDue())) {
@@ -179,12 +189,30 @@ final class Dispatcher {
         return offers;
     }
 
-    /** Takes those out of the hungry who are to share the offer, or to hold back for it. */
+    private int fairShare(QueueId queue, Outlook outlook) {
+        if (outlook.blocked() > BLOCKED_FEW) {
+            return 1;
+        }
+        long each = (outlook.ready() + context.intake().unread(queue, outlook.next())) / Math.max(1, members.size());
+        return (int) Math.max(1, Math.min(each, QueueContext.MESSAGES_MAX));
+    }
+
+    /**
+     * Takes those out of the hungry who are to share the offer, or to hold back for it. A parcel costs as much as dozens of its
+     * messages, so where later rounds have enough for the others, a few get full ones.
+     */
     private List<Appetite> choose(Offer offer, List<Appetite> hungry, GroupSettings settings) {
-        List<Appetite> fitting = hungry.stream()
-                .filter(appetite -> appetite.held() < offer.outlook.heldMax())
-                .limit(Math.max(1, Math.min(offer.messages(), QueueContext.MESSAGES_MAX)))
-                .toList();
+        List<Appetite> fitting = new ArrayList<>();
+        int left = offer.messages();
+        for (Appetite appetite : hungry) {
+            if (appetite.held() < offer.outlook.heldMax()) {
+                fitting.add(appetite);
+                left -= Math.min(appetite.messages(), offer.fairShare);
+                if (left <= 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
+                    break;
+                }
+            }
+        }
         if (!fitting.isEmpty()) {
             hungry.removeAll(new HashSet<>(fitting));
             return fitting;
@@ -202,12 +230,12 @@ final class Dispatcher {
 
     private void lease(Offer offer, List<Appetite> chosen, RetryPolicy retries) {
         List<Want> wants = new ArrayList<>();
+        int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
         for (Appetite appetite : chosen) {
             Member member = appetite.member();
             // How many are ready is known only once the command is applied, so the last one takes the rest.
             boolean takesAll = wants.size() == chosen.size() - 1;
-            int share =
-                    takesAll ? appetite.messages() : Math.min(appetite.messages(), offer.messages() / chosen.size());
+            int share = takesAll ? appetite.messages() : Math.min(appetite.messages(), shareMax);
             Lease lease = new Lease(
                     context.random().nextLong(),
                     member.id,

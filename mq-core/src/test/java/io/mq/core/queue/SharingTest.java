@@ -1,0 +1,86 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.queue.Settlement.Action;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** How a partition's messages are split among streams that all have room. */
+class SharingTest extends QueueFixture {
+    private static final int WORKERS = 20;
+    private static final int PREFETCH = 500;
+
+    /** Settles nothing. */
+    private static final class Holder implements Worker {
+        final List<Integer> parcels = new CopyOnWriteArrayList<>();
+
+        @Override
+        public int room() {
+            return PREFETCH;
+        }
+
+        @Override
+        public void take(Parcel parcel) {
+            parcels.add(parcel.count());
+        }
+
+        @Override
+        public void end(BrokerException reason) {}
+
+        int held() {
+            return parcels.stream().mapToInt(count -> count).sum();
+        }
+    }
+
+    private List<Holder> join() {
+        List<Holder> workers = Stream.generate(Holder::new).limit(WORKERS).toList();
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty());
+        workers.forEach(worker ->
+                queues().join(request, OptionalInt.of(PREFETCH), worker).join());
+        return workers;
+    }
+
+    private static void awaitHeld(List<Holder> workers, int count) {
+        await().until(() -> workers.stream().mapToInt(Holder::held).sum() == count);
+    }
+
+    @Test
+    void backlogThatHasEnoughForAllComesInFullParcels() {
+        List<Holder> workers = join();
+
+        publish(2 * WORKERS * PREFETCH, i -> record("m"));
+
+        awaitHeld(workers, WORKERS * PREFETCH);
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.parcels).containsExactly(PREFETCH));
+    }
+
+    @Test
+    void smallerBacklogLeavesNobodyIdle() {
+        List<Holder> workers = join();
+
+        publish(WORKERS * 100, i -> record("m"));
+
+        awaitHeld(workers, WORKERS * 100);
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.held()).isBetween(25, 175));
+    }
+
+    @Test
+    void fewKeysOfALargeBacklogDoNotAllGoToOneWorker() {
+        publish(2 * WORKERS * PREFETCH, i -> record(Integer.toString(i % 200), ""));
+        List<LeasedMessage> firstOfEachKey = receive(200);
+        List<Holder> workers = join();
+
+        settle(firstOfEachKey, Action.ACK);
+
+        awaitHeld(workers, 200);
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.held()).isLessThan(100));
+    }
+}
