@@ -6,18 +6,25 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.Lane;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Settlement.Action;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +104,91 @@ class DeadLettersTest extends QueueFixture {
         assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("wrong");
     }
 
+    private void edit(String payload) {
+        queues().operations()
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes(payload)), List.of())
+                .join();
+    }
+
+    private void assertListed(DeliveryState state, String payload, String original) {
+        ListedMessage listed = queues().operations()
+                .list(TOPIC, GROUP, new Listing.Request(state, "", 0, ""))
+                .join()
+                .messages()
+                .get(0);
+        assertThat(text(listed.message().record())).isEqualTo(payload);
+        assertThat(listed.original().map(QueueFixture::text)).contains(original);
+    }
+
+    private SegmentLog kept() {
+        StateView state = queues().state();
+        return state.log(state.requireTopic(TOPIC).partition(0).side(Lane.KEPT)).orElseThrow();
+    }
+
+    private void outliveRetention() {
+        long end = fixture.publish(TOPIC, "unread").offset() + 1;
+        fixture.passTime(Duration.ofDays(8));
+        await().until(() -> logStart(TOPIC) == end);
+    }
+
+    @Test
+    void editKeepsAnOriginalThatRetentionHasMoved() throws IOException {
+        publish(record("wrong"));
+        settle(receive(1), Action.PARK);
+        outliveRetention();
+
+        edit("right");
+        // Else the record would be found among those that were read lately.
+        fixture.restart();
+
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+    }
+
+    @Test
+    void originalOutlastsRetentionAndFurtherEdits() throws IOException {
+        publish(record("wrong"));
+        settle(receive(1), Action.PARK);
+        edit("better");
+        edit("right");
+
+        outliveRetention();
+        fixture.restart();
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+
+        long keptEnd = kept().end();
+        fixture.passTime(Duration.ofDays(2));
+        await().until(() -> kept().start() >= keptEnd);
+        assertListed(DeliveryState.PARKED, "right", "wrong");
+    }
+
+    @Test
+    void originalOutlastsASecondDeathAndItsFirstLetter() {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+        edit("no better");
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.PARK);
+        outliveRetention();
+        await().until(() -> logStart(LETTERS) == 1);
+
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.REJECT);
+
+        assertListed(DeliveryState.DEAD, "no better", "wrong");
+    }
+
+    @Test
+    void editedDeadMessageGoesWithItsLetter() {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+        edit("right");
+
+        fixture.passTime(Duration.ofDays(8));
+
+        awaitCount(DeliveryState.DEAD, 0);
+        await().until(() -> logStart(LETTERS) == 1 && kept().start() == kept().end());
+    }
+
     @Test
     void redriveKeepsItsPaceAndCanBeStoppedResumedAndCancelled() throws IOException {
         publish(50, i -> record("m" + i));
@@ -118,6 +210,59 @@ class DeadLettersTest extends QueueFixture {
                 .isEqualTo(new RedriveProgress(RedriveProgress.State.CANCELLED, 30, 0));
         fixture.passTime(Duration.ofSeconds(5));
         assertThat(receive(50)).hasSize(20);
+    }
+
+    private RedriveProgress redriveAll(int perSecond) {
+        return queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), perSecond))
+                .join();
+    }
+
+    /** A resume makes each partition look at its clock. */
+    private long redrivenAfterTenths(int tenthsOfSeconds) {
+        for (int i = 0; i < tenthsOfSeconds; i++) {
+            fixture.passTime(Duration.ofMillis(100));
+            redrive(RedriveRequest.Action.RESUME);
+        }
+        return redrive(RedriveRequest.Action.SHOW).redriven();
+    }
+
+    @Test
+    void redriveLosesNoFractionsOfItsPace() {
+        publish(50, i -> record("m"));
+        settle(receive(50), Action.REJECT);
+
+        assertThat(redriveAll(15).redriven()).isEqualTo(15);
+        assertThat(redrivenAfterTenths(20)).isEqualTo(45);
+    }
+
+    @Test
+    void partitionsShareTheRedrivesPace() {
+        fixture.broker().topics().alter(TOPIC, 4, TopicConfig.DEFAULTS).join();
+        for (int partition = 0; partition < 4; partition++) {
+            RecordBatch batch = RecordBatch.of(Collections.nCopies(partition == 0 ? 9 : 3, record("m")));
+            fixture.broker()
+                    .batchPublisher()
+                    .publish(TOPIC, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW)
+                    .join();
+        }
+        await().until(() -> {
+            settle(receive(18), Action.REJECT);
+            return figures().count(DeliveryState.DEAD) == 18;
+        });
+
+        assertThat(redriveAll(2).redriven()).isBetween(1L, 3L);
+        assertThat(redrivenAfterTenths(30)).isBetween(7L, 9L);
+        assertThat(redrivenAfterTenths(50)).isEqualTo(18);
+    }
+
+    @Test
+    void addingToARedriveDoesNotHurryIt() {
+        publish(50, i -> record("m"));
+        settle(receive(50), Action.REJECT);
+        redriveAll(10);
+
+        assertThat(redriveAll(10).redriven()).isEqualTo(10);
     }
 
     @Test
