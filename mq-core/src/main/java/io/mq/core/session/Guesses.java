@@ -3,13 +3,15 @@ package io.mq.core.session;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
  * Slows down who guesses passwords: an address waits twice as long after each wrong one. Accounts are never locked, which
- * would let anybody lock out anybody.
+ * would let anybody lock out anybody. A right password makes up only for the wrong ones of its own user, or whoever has an
+ * account could guess at others' without waiting.
  *
  * <p>Safe for use by any thread.
  */
@@ -24,6 +26,12 @@ final class Guesses {
     private static final int FREE = 5;
 
     private static final int DOUBLINGS_MAX = 20;
+
+    /** So long that whoever waits for it gets fewer guesses than by one each {@link #DELAY_MAX}. */
+    private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
+
+    /** For each address. Failures with further names count, too, and only time makes up for them. */
+    private static final int USERS_MAX = 4;
 
     /** The oldest go first: an attacker with as many addresses meets the queue of the checks. */
     private static final int ADDRESSES_MAX = 10_000;
@@ -40,7 +48,14 @@ final class Guesses {
         }
     };
 
-    private record Failures(int count, long untilNanos) {}
+    /** Of one address. */
+    private static final class Failures {
+        /** Invariant: its sum is at most {@link #count}. */
+        private final Map<String, Integer> byUser = new HashMap<>(USERS_MAX);
+
+        private int count;
+        private long untilNanos;
+    }
 
     Guesses(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
@@ -57,18 +72,36 @@ final class Guesses {
         }
     }
 
-    synchronized void failed(String address) {
-        Failures before = byAddress.remove(address);
-        int count = before == null ? 1 : before.count + 1;
-        long delay = 0;
-        if (count > FREE) {
-            long doubled = DELAY_MIN.toNanos() << Math.min(count - FREE - 1, DOUBLINGS_MAX);
-            delay = Math.min(doubled, DELAY_MAX.toNanos());
+    synchronized void failed(String address, String user) {
+        long now = nanoClock.getAsLong();
+        Failures failures = byAddress.remove(address);
+        if (failures == null || now - failures.untilNanos >= FORGOTTEN_AFTER.toNanos()) {
+            failures = new Failures();
         }
-        byAddress.put(address, new Failures(count, nanoClock.getAsLong() + delay));
+        failures.count++;
+        failures.untilNanos = now + delayNanos(failures.count);
+        if (failures.byUser.size() < USERS_MAX || failures.byUser.containsKey(user)) {
+            failures.byUser.merge(user, 1, Integer::sum);
+        }
+        byAddress.put(address, failures);
     }
 
-    synchronized void succeeded(String address) {
-        byAddress.remove(address);
+    private static long delayNanos(int failures) {
+        if (failures <= FREE) {
+            return 0;
+        }
+        long doubled = DELAY_MIN.toNanos() << Math.min(failures - FREE - 1, DOUBLINGS_MAX);
+        return Math.min(doubled, DELAY_MAX.toNanos());
+    }
+
+    synchronized void succeeded(String address, String user) {
+        Failures failures = byAddress.get(address);
+        if (failures == null || !failures.byUser.containsKey(user)) {
+            return;
+        }
+        failures.count -= failures.byUser.remove(user);
+        if (failures.count == 0) {
+            byAddress.remove(address);
+        }
     }
 }

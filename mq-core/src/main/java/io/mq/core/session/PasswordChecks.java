@@ -113,10 +113,10 @@ final class PasswordChecks {
         // Others may have failed from there while this one was waiting.
         guesses.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
-            guesses.failed(address);
+            guesses.failed(address, user);
             return wrong();
         });
-        guesses.succeeded(address);
+        guesses.succeeded(address, user);
         return identity;
     }
 

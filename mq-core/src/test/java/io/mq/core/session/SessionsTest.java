@@ -508,6 +508,30 @@ class SessionsTest {
                 .hasSize(1);
     }
 
+    private void guess(String user, int times) {
+        for (int i = 0; i < times; i++) {
+            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic(user, "wrong")));
+        }
+    }
+
+    @Test
+    void ownPasswordDoesNotMakeUpForGuessesAtAnothers() {
+        guess("admin", 5);
+        signIn(basic("alice", "secret"));
+        guess("admin", 1);
+
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("admin", "wrong")));
+    }
+
+    @Test
+    void mistypingIsMadeUpForByTheRightPasswordOrByTime() {
+        guess("alice", 5);
+        signIn(basic("alice", "secret"));
+        guess("alcie", 5);
+        nanos.addAndGet(Duration.ofMinutes(15).toNanos());
+        guess("alcie", 2);
+    }
+
     private final class KeptAudit implements Audit {
         @Override
         public void add(Event event) {
