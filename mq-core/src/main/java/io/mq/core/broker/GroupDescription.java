@@ -3,11 +3,13 @@ package io.mq.core.broker;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.overview.GroupProblems;
 import io.mq.core.queue.QueueFigures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * A consumer group: who is in it and how far it has come.
@@ -53,6 +55,21 @@ public record GroupDescription(
     /** Uncommitted messages in all partitions. */
     public long lag() {
         return partitions.stream().mapToLong(GroupPartition::lag).sum();
+    }
+
+    /** What somebody may see of it. */
+    public GroupDescription restrictedTo(Predicate<String> seesTopic) {
+        return new GroupDescription(
+                group,
+                members.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                partitions.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                topics().stream().allMatch(seesTopic)
+                        ? problems
+                        : GroupProblems.about(
+                                topics().stream().filter(seesTopic).toList(), problems),
+                settings,
+                createdAt,
+                queues.stream().filter(each -> seesTopic.test(each.topic())).toList());
     }
 
     public List<String> topics() {

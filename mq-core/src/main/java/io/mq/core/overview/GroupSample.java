@@ -6,6 +6,7 @@ import io.mq.core.queue.QueueFigures;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A group as a {@link Sample} has it. */
@@ -39,18 +40,31 @@ public record GroupSample(
 
     /** The group with its figures of one topic alone. */
     GroupSample in(String topic) {
+        return only(topic::equals, presence.problems());
+    }
+
+    /** What somebody may see of it. */
+    GroupSample restrictedTo(Predicate<String> seesTopic) {
+        List<String> all = topics();
+        List<String> seen = all.stream().filter(seesTopic).toList();
+        return only(
+                seesTopic,
+                seen.equals(all) ? presence.problems() : GroupProblems.about(seen, presence.problems()));
+    }
+
+    private GroupSample only(Predicate<String> isKept, List<String> problems) {
         return new GroupSample(
                 name,
                 kind,
                 new NodeReport.Presence(
                         presence.members().stream()
-                                .filter(member -> member.topic().equals(topic))
+                                .filter(member -> isKept.test(member.topic()))
                                 .toList(),
-                        presence.problems()),
+                        problems),
                 partitions.stream()
-                        .filter(partition -> partition.now.topic().equals(topic))
+                        .filter(partition -> isKept.test(partition.now.topic()))
                         .toList(),
-                queues.stream().filter(queue -> queue.topic().equals(topic)).toList());
+                queues.stream().filter(queue -> isKept.test(queue.topic())).toList());
     }
 
     public List<String> topics() {

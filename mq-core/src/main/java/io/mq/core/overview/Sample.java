@@ -43,7 +43,10 @@ public record Sample(
                         .filter(each -> seesTopic.test(each.topic().name()))
                         .toList(),
                 rates,
-                groups.stream().filter(each -> seesGroup.test(each.name())).toList(),
+                groups.stream()
+                        .filter(each -> seesGroup.test(each.name()))
+                        .map(each -> each.restrictedTo(seesTopic))
+                        .toList(),
                 seesCluster ? nodes : List.of(),
                 seesCluster ? shards : List.of());
     }

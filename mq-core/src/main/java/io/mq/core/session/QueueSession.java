@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 
 /**
  * Queue groups as one caller has them: a {@link Session}'s part. Whoever may consume a group may set it up; what moves its messages
- * needs the right to seek it, and what shows them the right to consume their topic.
+ * needs the right to seek it and sight of their topic, and what shows them the right to consume that.
  */
 public final class QueueSession {
     private final Session session;
@@ -52,14 +52,19 @@ public final class QueueSession {
         grant.require(Operation.CONSUME, Kind.GROUP, group);
     }
 
+    private void requireMover(String topic, String group) {
+        grant.require(Operation.SEEK, Kind.GROUP, group);
+        grant.requireSight(Kind.TOPIC, topic);
+    }
+
     private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
         return session.trail()
                 .change(grant.caller().name(), action, Resource.group(group).toString(), change);
     }
 
     private <T> CompletableFuture<T> move(
-            String action, String group, Function<QueueOperations, CompletableFuture<T>> change) {
-        grant.require(Operation.SEEK, Kind.GROUP, group);
+            String action, String topic, String group, Function<QueueOperations, CompletableFuture<T>> change) {
+        requireMover(topic, group);
         return audited(action, group, () -> change.apply(broker.queues().operations()));
     }
 
@@ -121,11 +126,11 @@ public final class QueueSession {
     }
 
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
-        return move("free", group, queue -> queue.free(topic, group, messages));
+        return move("free", topic, group, queue -> queue.free(topic, group, messages));
     }
 
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
-        return move("skip", group, queue -> queue.skip(topic, group, messages));
+        return move("skip", topic, group, queue -> queue.skip(topic, group, messages));
     }
 
     /** The group takes the new content for the topic's, so its author has to be one who may publish there. */
@@ -133,20 +138,21 @@ public final class QueueSession {
             String topic, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        return move("edit", group, queue -> queue.edit(topic, group, message, payload, headers));
+        return move("edit", topic, group, queue -> queue.edit(topic, group, message, payload, headers));
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {
         if (request.action() != RedriveRequest.Action.SHOW) {
-            return move("redrive", group, queue -> queue.redrive(topic, group, request));
+            return move("redrive", topic, group, queue -> queue.redrive(topic, group, request));
         }
         grant.requireSight(Kind.GROUP, group);
+        grant.requireSight(Kind.TOPIC, topic);
         return broker.queues().operations().redrive(topic, group, request);
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, FailureFilter filter, int perSecond) {
         requireSightOf(filter, topic);
-        return move("redrive", group, queue -> queue.triage(topic, group).redrive(filter, perSecond));
+        return move("redrive", topic, group, queue -> queue.triage(topic, group).redrive(filter, perSecond));
     }
 
     public CompletableFuture<FailureTally> tally(String topic, String group, DeliveryState state) {
@@ -164,7 +170,7 @@ public final class QueueSession {
             Optional<Integer> expected,
             boolean isDryRun) {
         requireSightOf(filter, topic);
-        grant.require(Operation.SEEK, Kind.GROUP, group);
+        requireMover(topic, group);
         Triage triage = broker.queues().operations().triage(topic, group);
         return isDryRun
                 ? triage.discard(state, filter, expected, true)

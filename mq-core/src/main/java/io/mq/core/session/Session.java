@@ -363,24 +363,31 @@ public final class Session {
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata) {
-        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        requireCommitter(group, topic);
         return broker.groups().commit(group, topic, partition, offset, metadata);
     }
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        requireCommitter(group, topic);
         return broker.groups().commit(group, topic, partition, offset, metadata, generation);
     }
 
     public CompletableFuture<Committed> commitFed(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        requireCommitter(group, topic);
         return broker.groups().commitFed(group, topic, partition, offset, metadata, generation);
+    }
+
+    /** In a queue group, a commit settles a message of the topic. */
+    private void requireCommitter(String group, String topic) {
+        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         grant.require(Operation.SEEK, Kind.GROUP, request.group());
+        grant.requireSight(Kind.TOPIC, request.topic());
         return request.isDryRun()
                 ? broker.groups().seek(request)
                 : change(
@@ -395,13 +402,16 @@ public final class Session {
                 .thenApply(partitions -> new SoughtTopic(broker.topics().describe(request.topic()), partitions));
     }
 
-    /** Seeks in one topic of a group after the other, by name. Where one fails, those before it stay moved. */
+    /**
+     * Seeks in those topics of a group that the caller may see, one after the other, by name. Where one fails, those before
+     * it stay moved.
+     */
     public CompletableFuture<List<SoughtTopic>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
         grant.require(Operation.SEEK, Kind.GROUP, group);
         return broker.caughtUp().thenCompose(upToDate -> {
             List<SoughtTopic> sought = new ArrayList<>();
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-            for (String topic : broker.groups().describe(group).topics()) {
+            for (String topic : visiblePartOf(group).topics()) {
                 SeekRequest request = new SeekRequest(group, topic, OptionalInt.empty(), to, isDryRun);
                 done = done.thenCompose(before -> seekTopic(request)).thenAccept(sought::add);
             }
@@ -416,13 +426,19 @@ public final class Session {
                 .toList();
     }
 
+    /** Without the topics that the caller may not see. */
     public GroupDescription describeGroup(String group) {
         grant.requireSight(Kind.GROUP, group);
-        return broker.groups().describe(group);
+        return visiblePartOf(group);
+    }
+
+    private GroupDescription visiblePartOf(String group) {
+        return broker.groups().describe(group).restrictedTo(topic -> grant.sees(Kind.TOPIC, topic));
     }
 
     public List<GroupPartition> offsets(String group, String topic) {
         grant.requireSight(Kind.GROUP, group);
+        grant.requireSight(Kind.TOPIC, topic);
         return broker.groups().offsets(group, topic);
     }
 

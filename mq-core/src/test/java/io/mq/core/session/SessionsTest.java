@@ -18,13 +18,18 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SeekRequest;
+import io.mq.core.broker.StuckReaders;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Sample;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.RedriveRequest;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
@@ -530,6 +535,62 @@ class SessionsTest {
         guess("alcie", 5);
         nanos.addAndGet(Duration.ofMinutes(15).toNanos());
         guess("alcie", 2);
+    }
+
+    @Test
+    void rightToAGroupTellsNothingOfAHiddenTopic() {
+        allow("all group:g");
+        fixture.broker().groups().commit("g", "other", 0, 0, "").join();
+        Session alice = aliceWithoutRoles();
+        QueueSession queues = alice.queues();
+        List<MessagePlace> first = List.of(new MessagePlace(0, 0));
+
+        for (String topic : List.of("other", "missing")) {
+            List<ThrowingCallable> calls = List.of(
+                    () -> alice.commit("g", topic, 0, 0, "").join(),
+                    () -> alice.commit("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.commitFed("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.offsets("g", topic),
+                    () -> alice.seekTopic(new SeekRequest("g", topic, OptionalInt.empty(), StartPosition.LATEST, true))
+                            .join(),
+                    () -> queues.free(topic, "g", first).join(),
+                    () -> queues.skip(topic, "g", first).join(),
+                    () -> queues.redrive(topic, "g", FailureFilter.ANY, 1).join(),
+                    () -> queues.discard(topic, "g", DeliveryState.DEAD, FailureFilter.ANY, Optional.empty(), true)
+                            .join());
+            calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, call));
+            for (RedriveRequest.Action action : RedriveRequest.Action.values()) {
+                assertRefused(
+                        Reason.PERMISSION_DENIED,
+                        () -> queues.redrive(topic, "g", RedriveRequest.of(action))
+                                .join());
+            }
+        }
+    }
+
+    @Test
+    void groupIsShownAndSoughtWithoutItsHiddenTopics() {
+        allow("all group:g");
+        for (String topic : List.of("orders", "other")) {
+            fixture.publish(topic, "m");
+            fixture.broker().groups().commit("g", topic, 0, 0, "").join();
+            for (int i = 0; i < 3; i++) {
+                fixture.broker().groups().stuckReaders().ended(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
+            }
+        }
+        Session alice = aliceWithoutRoles();
+
+        assertThat(alice.describeGroup("g").topics()).containsExactly("orders");
+        assertThat(alice.describeGroup("g").problems())
+                .singleElement()
+                .asString()
+                .contains("'orders'");
+        assertThat(alice.watch().sample().join().groups().toString())
+                .contains("orders")
+                .doesNotContain("other");
+        assertThat(alice.seekAllTopics("g", StartPosition.LATEST, false).join()).hasSize(1);
+        assertThat(fixture.broker().groups().offsets("g", "other").get(0).committed())
+                .hasValue(0);
     }
 
     private final class KeptAudit implements Audit {
