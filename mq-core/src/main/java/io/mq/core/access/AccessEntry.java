@@ -66,6 +66,13 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         return new AccessEntry(new Key(type, name), fields);
     }
 
+    /** With the fields of a change in place of those of their names. */
+    public AccessEntry with(AccessEntry change) {
+        Map<String, String> all = new TreeMap<>(fields);
+        all.putAll(change.fields);
+        return new AccessEntry(key, all);
+    }
+
     /** The stored form of the fields: their number in two bytes, then each one's name and text. */
     public byte[] fieldBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

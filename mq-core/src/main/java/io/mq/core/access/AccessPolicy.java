@@ -136,12 +136,16 @@ public final class AccessPolicy {
     // --- changes ---
 
     public boolean contains(Key key) {
+        return find(key).isPresent();
+    }
+
+    public Optional<AccessEntry> find(Key key) {
         return switch (key.type()) {
-            case USER -> users.containsKey(key.name());
-            case TOKEN -> tokens.containsKey(key.name());
-            case RULE -> rules.containsKey(key.name());
-            case QUOTA -> quotas.containsKey(key.name());
-            case TOPIC_CREATOR -> creators.containsKey(key.name());
+            case USER -> user(key.name()).map(User::toEntry);
+            case TOKEN -> token(key.name()).map(AccessToken::toEntry);
+            case RULE -> rule(key.name()).map(AccessRule::toEntry);
+            case QUOTA -> Optional.ofNullable(quotas.get(key.name())).map(Quota::toEntry);
+            case TOPIC_CREATOR -> Optional.ofNullable(creators.get(key.name())).map(TopicCreator::toEntry);
         };
     }
 

@@ -102,7 +102,7 @@ public record AccessToken(
         return limits.stream().map(Permission::toString).collect(Collectors.joining("\n"));
     }
 
-    static AccessToken of(AccessEntry entry) {
+    public static AccessToken of(AccessEntry entry) {
         Map<String, String> fields = entry.fields();
         return new AccessToken(
                 entry.key().name(),

@@ -24,23 +24,24 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
         roles = Set.copyOf(roles);
     }
 
-    public User withPassword(String hash) {
-        return new User(name, Optional.of(hash), roles, origin);
-    }
-
     public User withRoles(Set<String> newRoles) {
         return new User(name, passwordHash, newRoles, origin);
     }
 
     public AccessEntry toEntry() {
+        return change(name, passwordHash, Optional.of(roles))
+                .with(AccessEntry.of(Type.USER, name, Map.of(ORIGIN, origin)));
+    }
+
+    /** An entry with nothing but what is given. */
+    public static AccessEntry change(String name, Optional<String> passwordHash, Optional<Set<String>> roles) {
         Map<String, String> fields = new HashMap<>();
         passwordHash.ifPresent(hash -> fields.put(PASSWORD, hash));
-        fields.put(ROLES, String.join(",", new TreeSet<>(roles)));
-        fields.put(ORIGIN, origin);
+        roles.ifPresent(names -> fields.put(ROLES, String.join(",", new TreeSet<>(names))));
         return AccessEntry.of(Type.USER, name, fields);
     }
 
-    static User of(AccessEntry entry) {
+    public static User of(AccessEntry entry) {
         String roles = entry.fields().getOrDefault(ROLES, "");
         return new User(
                 entry.key().name(),

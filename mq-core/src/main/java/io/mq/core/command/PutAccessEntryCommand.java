@@ -10,6 +10,7 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     public enum Expected {
         ANYTHING,
         NOTHING,
+        /** The command's fields replace those of their names, and the others stay as they are when it is applied. */
         SOMETHING
     }
 

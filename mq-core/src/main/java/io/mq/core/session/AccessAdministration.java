@@ -122,7 +122,7 @@ public final class AccessAdministration {
             throw BrokerException.of(
                     Reason.USER_EXISTS, "user '%s' exists already".formatted(valid), Map.of("name", valid));
         }
-        return hash(password).thenCompose(hash -> put(new User(valid, hash, validRoles, ""), Expected.NOTHING));
+        return hash(password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
     }
 
     /** Changes what is given, and leaves the rest. */
@@ -133,12 +133,14 @@ public final class AccessAdministration {
             requireAdministratorOr(name);
         }
         Optional<Set<String>> validRoles = roles.map(AccessAdministration::requireValidRoles);
-        requireUser(name);
-        return hash(password).thenCompose(hash -> {
-            User user = requireUser(name);
-            User withRoles = validRoles.map(user::withRoles).orElse(user);
-            return put(hash.map(withRoles::withPassword).orElse(withRoles), Expected.SOMETHING);
-        });
+        User before = requireUser(name);
+        String object =
+                validRoles.map(given -> before.withRoles(given).toString()).orElse("user " + name);
+        // What is not given is not sent: this node may not know of its latest change.
+        return hash(password)
+                .thenCompose(hash -> change(
+                        "alter", object, () -> entries.put(User.change(name, hash, validRoles), Expected.SOMETHING)))
+                .thenApply(isNew -> requireUser(name));
     }
 
     private User requireUser(String name) {
@@ -163,11 +165,11 @@ public final class AccessAdministration {
                 : passwords.hash(password.get()).thenApply(Optional::of);
     }
 
-    private CompletableFuture<User> put(User user, Expected expected) {
+    private CompletableFuture<User> create(User user) {
         return change(
-                expected == Expected.NOTHING ? "create" : "alter",
+                "create",
                 user.toString(),
-                () -> entries.put(user.toEntry(), expected).thenApply(isNew -> user));
+                () -> entries.put(user.toEntry(), Expected.NOTHING).thenApply(isNew -> user));
     }
 
     /** With their tokens, and the rules about them. */

@@ -3,6 +3,8 @@ package io.mq.core.state;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessEntry.Key;
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.User;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
@@ -11,6 +13,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Users, tokens and rules. Changed by the state's thread, read by any. */
 public final class AccessState implements StatePart {
@@ -32,16 +35,44 @@ public final class AccessState implements StatePart {
 
     private Boolean put(PutAccessEntryCommand command) {
         Key key = command.entry().key();
-        boolean isThere = policy.contains(key);
+        Optional<AccessEntry> before = policy.find(key);
+        boolean isThere = before.isPresent();
         if (isThere && command.expected() == Expected.NOTHING) {
             throw refused(Reason.USER_EXISTS, key, "exists already");
         }
         if (!isThere && command.expected() == Expected.SOMETHING) {
             throw refused(Reason.USER_NOT_FOUND, key, "does not exist");
         }
-        policy.put(command.entry());
-        changes.put(key, command.entry());
+        if (isMadeAlready(command.entry())) {
+            return false;
+        }
+        AccessEntry entry =
+                command.expected() == Expected.SOMETHING ? before.orElseThrow().with(command.entry()) : command.entry();
+        requireOwner(entry);
+        policy.put(entry);
+        changes.put(key, entry);
         return !isThere;
+    }
+
+    /** A node that is behind may bring an administrator again, whose password and roles have been changed since. */
+    private boolean isMadeAlready(AccessEntry entry) {
+        if (entry.key().type() != AccessEntry.Type.USER) {
+            return false;
+        }
+        String origin = User.of(entry).origin();
+        return !origin.isEmpty()
+                && policy.user(entry.key().name()).map(User::origin).equals(Optional.of(origin));
+    }
+
+    /** A token that came after its owner's deletion would be good for the next user of that name. */
+    private void requireOwner(AccessEntry entry) {
+        if (entry.key().type() != AccessEntry.Type.TOKEN) {
+            return;
+        }
+        Key owner = new Key(AccessEntry.Type.USER, AccessToken.of(entry).owner());
+        if (!policy.contains(owner)) {
+            throw refused(Reason.USER_NOT_FOUND, owner, "does not exist");
+        }
     }
 
     private static BrokerException refused(Reason reason, Key key, String text) {

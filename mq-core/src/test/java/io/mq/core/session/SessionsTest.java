@@ -75,6 +75,10 @@ class SessionsTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     private final AtomicLong nanos = new AtomicLong();
     private final List<Audit.Event> events = new CopyOnWriteArrayList<>();
+
+    /** Is run once, between the hashing of a new password and its command. */
+    private final AtomicReference<Runnable> afterHashing = new AtomicReference<>(() -> {});
+
     private BrokerFixture fixture;
     private Sessions sessions;
 
@@ -96,7 +100,14 @@ class SessionsTest {
                 chain -> !chain.isEmpty(),
                 OtherUsers.NONE,
                 new KeptAudit(),
-                new SessionPlatform(now::get, nanos::get, new Random(1)));
+                new SessionPlatform(this::tellTime, nanos::get, new Random(1)));
+    }
+
+    private Instant tellTime() {
+        if (Thread.currentThread().getName().equals("mq-passwords")) {
+            afterHashing.getAndSet(() -> {}).run();
+        }
+        return now.get();
     }
 
     @AfterEach
@@ -591,6 +602,55 @@ class SessionsTest {
         assertThat(alice.seekAllTopics("g", StartPosition.LATEST, false).join()).hasSize(1);
         assertThat(fixture.broker().groups().offsets("g", "other").get(0).committed())
                 .hasValue(0);
+    }
+
+    private User user(String name) {
+        return fixture.broker().accessEntries().policy().user(name).orElseThrow();
+    }
+
+    @Test
+    void newPasswordBringsBackNoRoleThatWasTakenMeanwhile() throws Exception {
+        AccessAdministration alice = signIn(basic("alice", "secret")).access();
+        afterHashing.set(() -> put(user("alice").withRoles(Set.of("viewer"))));
+
+        User altered =
+                alice.alterUser("alice", Optional.of("new"), Optional.empty()).join();
+
+        assertThat(altered.roles()).containsExactly("viewer");
+        fixture.restart();
+        sessions = sessions(SignIn.REQUIRED);
+        assertThat(signIn(basic("alice", "new")).grant().caller().roles()).containsExactly("viewer");
+    }
+
+    @Test
+    void tokenThatComesAfterItsOwnersDeletionIsRefused() {
+        AccessToken late = AccessToken.of("mq_late", "gone", "job", START, Optional.empty(), List.of());
+
+        assertRefused(
+                Reason.USER_NOT_FOUND,
+                () -> fixture.broker()
+                        .accessEntries()
+                        .put(late.toEntry(), Expected.ANYTHING)
+                        .join());
+    }
+
+    @Test
+    void administratorFromOutsideIsMadeOnceForEachOrigin() {
+        User first = new User("root", Optional.of("first"), Set.of("admin"), "1");
+        put(first);
+        AccessAdministration administration = administration();
+        administration.alterUser("root", Optional.empty(), Optional.of(Set.of())).join();
+
+        put(first);
+        assertThat(user("root")).isEqualTo(first.withRoles(Set.of()));
+
+        put(new User("root", Optional.of("second"), Set.of("admin"), "2"));
+        assertThat(user("root").roles()).containsExactly("admin");
+    }
+
+    private AccessAdministration administration() {
+        allow("administer cluster");
+        return signIn(basic("alice", "secret")).access();
     }
 
     private final class KeptAudit implements Audit {

@@ -88,6 +88,7 @@ final class FirstAdministrator {
         return value;
     }
 
+    /** This node may be behind, so the state looks at the origin again. */
     private void admit() {
         boolean isDone = broker.accessEntries()
                 .policy()
