@@ -45,7 +45,7 @@ sealed interface Authorization {
         if (colon < 0) {
             throw refused("has no colon between user and password");
         }
-        if (text.length() - colon > Passwords.CHARS_MAX) {
+        if (text.length() - (colon + 1) > Passwords.CHARS_MAX) {
             throw refused("has a password of more than %d characters".formatted(Passwords.CHARS_MAX));
         }
         try {

@@ -653,6 +653,15 @@ class SessionsTest {
         return signIn(basic("alice", "secret")).access();
     }
 
+    @Test
+    void longestPasswordThatCanBeSetSignsIn() {
+        String longest = "x".repeat(Passwords.CHARS_MAX);
+        administration().createUser("bob", Optional.of(longest), Set.of()).join();
+
+        assertThat(signIn(basic("bob", longest)).grant().caller().name()).isEqualTo("bob");
+        assertThatThrownBy(() -> signIn(basic("bob", longest + "x"))).hasMessageContaining("more than 1000");
+    }
+
     private final class KeptAudit implements Audit {
         @Override
         public void add(Event event) {
