@@ -29,7 +29,7 @@ public sealed interface Identity {
     }
 
     /**
-     * Of somebody for whom others vouch.
+     * Of somebody for whom a single sign-on or an identity store vouches.
      *
      * @param roles that those say; what mq has of a user of this name comes to it
      * @param end until when they do
@@ -80,15 +80,33 @@ public sealed interface Identity {
         }
     }
 
+    /** Of a client's certificate, which is made for a user of mq and so stands for one with a password, too. */
+    record Certified(String name, Instant end) implements Identity {
+
+        @Override
+        public Optional<Caller> caller(AccessPolicy policy, Instant now) {
+            Set<String> roles = policy.user(name).map(User::roles).orElse(Set.of());
+            return now.isBefore(end) ? Optional.of(new Caller(name, roles, List.of())) : Optional.empty();
+        }
+    }
+
+    /**
+     * Others give out these names, and none stands for a user who has a password here. To leave out that user's roles would
+     * not do: rules, tokens and the right to change the password go by the name.
+     */
     record Named(String name, Set<String> roles, Instant end) implements Identity {
 
         public Named {
             roles = Set.copyOf(roles);
         }
 
+        boolean isNameTaken(AccessPolicy policy) {
+            return policy.user(name).flatMap(User::passwordHash).isPresent();
+        }
+
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
-            if (!now.isBefore(end)) {
+            if (!now.isBefore(end) || isNameTaken(policy)) {
                 return Optional.empty();
             }
             Set<String> all = new HashSet<>(roles);

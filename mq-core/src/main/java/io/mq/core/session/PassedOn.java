@@ -28,6 +28,9 @@ public record PassedOn(Identity identity, String address) {
             parts = List.of("user", user.name());
         } else if (identity instanceof Identity.Token token) {
             parts = List.of("token", token.id());
+        } else if (identity instanceof Identity.Certified certified) {
+            parts = List.of(
+                    "certificate", certified.name(), Long.toString(certified.end().toEpochMilli()));
         } else if (identity instanceof Identity.Named named) {
             String end = Long.toString(named.end().toEpochMilli());
             parts = List.of("name", named.name(), end, String.join(",", new TreeSet<>(named.roles())));
@@ -53,6 +56,7 @@ public record PassedOn(Identity identity, String address) {
             case "nobody1" -> Identity.NOBODY;
             case "user2" -> new Identity.Known(parts[1]);
             case "token2" -> new Identity.Token(parts[1]);
+            case "certificate3" -> new Identity.Certified(parts[1], Instant.ofEpochMilli(Long.parseLong(parts[2])));
             case "name4" ->
                 new Identity.Named(
                         parts[1],

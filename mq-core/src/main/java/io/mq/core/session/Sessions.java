@@ -20,7 +20,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -125,6 +124,12 @@ public final class Sessions {
     }
 
     private Session session(Identity identity, String address) {
+        if (identity instanceof Identity.Named named && named.isNameTaken(policy)) {
+            throw BrokerException.of(
+                    Reason.UNAUTHENTICATED,
+                    "'%s' is a user with a password here, for whom nobody else vouches; sign in with that, or under another name"
+                            .formatted(named.name()));
+        }
         Trail trail = new Trail(audit, clock, address);
         Grant.Refusals refusals = (caller, operation, resource) -> {
             figures.refused();
@@ -282,7 +287,7 @@ public final class Sessions {
                     Reason.UNAUTHENTICATED,
                     "the client's certificate has expired, or is not valid yet; connect with another");
         }
-        return Identity.ofName(certificateUsers.nameIn(certificate), Set.of(), end);
+        return new Identity.Certified(certificateUsers.nameIn(certificate), end);
     }
 
     Session lasting(Session session, Consumer<BrokerException> end) {

@@ -17,6 +17,7 @@ class PassedOnTest {
                 Identity.NOBODY,
                 new Identity.Known("alice"),
                 new Identity.Token("id"),
+                new Identity.Certified("orders", Instant.ofEpochMilli(7)),
                 named,
                 Identity.ofName("x", Set.of(), Instant.EPOCH))) {
             assertThat(PassedOn.decode(PassedOn.encode(identity, "::1"))).isEqualTo(new PassedOn(identity, "::1"));

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -94,11 +95,15 @@ class SessionsTest {
     }
 
     private Sessions sessions(SignIn mode) {
+        return sessions(mode, OtherUsers.NONE);
+    }
+
+    private Sessions sessions(SignIn mode, OtherUsers others) {
         return new Sessions(
                 fixture.broker(),
                 new SessionConfig(mode, CertificateUsers.COMMON_NAME),
                 chain -> !chain.isEmpty(),
-                OtherUsers.NONE,
+                others,
                 new KeptAudit(),
                 new SessionPlatform(this::tellTime, nanos::get, new Random(1)));
     }
@@ -660,6 +665,33 @@ class SessionsTest {
 
         assertThat(signIn(basic("bob", longest)).grant().caller().name()).isEqualTo("bob");
         assertThatThrownBy(() -> signIn(basic("bob", longest + "x"))).hasMessageContaining("more than 1000");
+    }
+
+    @Test
+    void othersVouchForNoUserWhoHasAPassword() {
+        sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
+        put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
+
+        assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a user with a password");
+        assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
+        Session bob = signIn("Bearer bob");
+        assertThat(bob.grant().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
+
+        put(new User("bob", Optional.of("hash"), Set.of(), ""));
+        assertRefused(Reason.UNAUTHENTICATED, bob::topics);
+    }
+
+    /** Takes a token for a name, and knows names in any case. */
+    private static final class TrustingUsers implements OtherUsers {
+        @Override
+        public Optional<Identity> find(String user, char[] password) {
+            return Optional.of(verify(user.toLowerCase(Locale.ROOT)));
+        }
+
+        @Override
+        public Identity verify(String token) {
+            return Identity.ofName(token, Set.of("staff"), START.plusSeconds(60));
+        }
     }
 
     private final class KeptAudit implements Audit {
