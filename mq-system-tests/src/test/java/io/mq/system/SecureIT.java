@@ -4,17 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.StartPosition;
+import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.Login;
 import io.mq.system.process.Ports;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -56,15 +67,40 @@ class SecureIT {
         }
     }
 
+    /** Has the administrator change something below {@code /api/v1/}. */
+    private static void change(ServerProcess server, Login login, String method, String path, String json)
+            throws Exception {
+        HttpRequest request = login.request(URI.create(server.httpUrl() + "/api/v1/" + path))
+                .header("Content-Type", "application/json")
+                .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
+                .build();
+        HttpResponse<String> answer = login.http().send(request, BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 201);
+    }
+
+    private static Status.Code describeOrders(ManagedChannel channel) {
+        try (TestClient client = new TestClient(channel)) {
+            client.calls()
+                    .describeTopic(
+                            DescribeTopicRequest.newBuilder().setName("orders").build());
+            return Status.Code.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode();
+        }
+    }
+
     @Test
-    void securedServerTakesNobodyButWhoKnowsThePassword() throws Exception {
-        ServerOptions options = ServerOptions.in(directory);
+    void securedServerTakesNobodyButWhoShowsWhoTheyAre() throws Exception {
+        SingleSignOn sso = new SingleSignOn();
+        ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
         Login administrator = SecuredDirectory.secure(options);
         Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
         Path guess = Files.writeString(directory.resolve("guess"), "guess");
         Login guesser = new Login(administrator.authorities(), administrator.user(), Optional.of(guess));
         for (int life = 0; life < 2; life++) {
-            try (ServerProcess server = ServerProcess.start(options)) {
+            boolean isFirst = life == 0;
+            try (ServerProcess server =
+                    ServerProcess.start(isFirst ? options : options.with("mq.access.open-reflection", "true"))) {
                 assertThat(server.httpUrl()).startsWith("https://");
                 assertThat(get(server, administrator, "/api/v1/topics").statusCode())
                         .isEqualTo(200);
@@ -79,9 +115,75 @@ class SecureIT {
                 assertThat(listTopics(server, guesser)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
                 assertNamesForgeNoLines(server, administrator);
+                assertThat(reflect(server, administrator)).isEqualTo(Status.Code.OK);
+                assertThat(reflect(server, nobody)).isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
+                if (isFirst) {
+                    change(server, administrator, "POST", "topics", "{'name':'orders'}");
+                    assertCertificateSignsIn(server, options, administrator);
+                    assertJwtSignsIn(server, sso, administrator);
+                }
             }
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
+        }
+    }
+
+    private static Status.Code reflect(ServerProcess server, Login login) {
+        ManagedChannel channel = login.channel(server.grpcAddress()).build();
+        try (Tail<ServerReflectionRequest, ServerReflectionResponse> call = new Tail<>()) {
+            var requests = ServerReflectionGrpc.newStub(channel).serverReflectionInfo(call);
+            requests.onNext(
+                    ServerReflectionRequest.newBuilder().setListServices("").build());
+            requests.onCompleted();
+            return call.awaitEnd().getCode();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private void assertCertificateSignsIn(ServerProcess server, ServerOptions options, Login administrator)
+            throws Exception {
+        ProgramRun made = ProgramRun.in(
+                directory,
+                "java -jar %s secure --data-dir %s --client shop".formatted(options.jar(), options.dataDirectory()));
+        assertThat(made.status()).as(made.output()).isZero();
+        File both = directory.resolve("shop.pem").toFile();
+        ChannelCredentials shop = TlsChannelCredentials.newBuilder()
+                .trustManager(administrator.authorities().orElseThrow().toFile())
+                .keyManager(both, both)
+                .build();
+        NettyChannelBuilder grpc = NettyChannelBuilder.forTarget(server.grpcAddress(), shop);
+        String curl = "curl -sS --max-time 30 -w :%{http_code} --cacert ca.pem --cert shop.pem " + server.httpUrl()
+                + "/api/v1/topics/orders";
+
+        assertThat(describeOrders(grpc.build())).isEqualTo(Status.Code.PERMISSION_DENIED);
+        assertThat(ProgramRun.in(directory, curl).output()).contains("shop").endsWith(":403");
+
+        change(
+                server,
+                administrator,
+                "POST",
+                "access/rules",
+                "{'effect':'allow','user':'shop','operations':['describe'],'resource':'topic:orders'}");
+        assertThat(describeOrders(grpc.build())).isEqualTo(Status.Code.OK);
+        assertThat(ProgramRun.in(directory, curl).output()).endsWith(":200");
+    }
+
+    private void assertJwtSignsIn(ServerProcess server, SingleSignOn sso, Login administrator) throws Exception {
+        record Case(String what, String token, Status.Code grpc, int rest) {}
+        for (Case each : List.of(
+                new Case("with a role", sso.token("zoe", "viewer"), Status.Code.OK, 200),
+                new Case("without one", sso.token("zoe"), Status.Code.PERMISSION_DENIED, 403),
+                new Case("by another key", new SingleSignOn().token("zoe", "viewer"), Status.Code.UNAUTHENTICATED, 401),
+                new Case("of the administrator's name", sso.token("admin"), Status.Code.UNAUTHENTICATED, 401))) {
+            Path token = Files.writeString(directory.resolve("jwt"), each.token());
+            Login login = new Login(administrator.authorities(), Optional.empty(), Optional.of(token));
+            assertThat(describeOrders(login.channel(server.grpcAddress()).build()))
+                    .as(each.what())
+                    .isEqualTo(each.grpc());
+            assertThat(get(server, login, "/api/v1/topics/orders").statusCode())
+                    .as(each.what())
+                    .isEqualTo(each.rest());
         }
     }
 
@@ -155,6 +257,7 @@ class SecureIT {
             for (ServerProcess server : servers) {
                 assertAdministers(server, administrator);
             }
+            assertNewPasswordEndsStreams(servers, administrator);
         } finally {
             servers.forEach(ServerProcess::kill);
         }
@@ -170,6 +273,58 @@ class SecureIT {
         assertThat(login.http().send(create, BodyHandlers.discarding()).statusCode())
                 .isEqualTo(201);
         assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
+    }
+
+    /** There are streams through each node, of which two do not lead the topic's partition. */
+    private void assertNewPasswordEndsStreams(List<ServerProcess> servers, Login administrator) throws Exception {
+        List<TestClient> clients = new ArrayList<>();
+        try {
+            var alices = subscribeEverywhere(servers, administrator, "alice", clients);
+            var bobs = subscribeEverywhere(servers, administrator, "bob", clients);
+            TestClient publisher = new TestClient(
+                    administrator.channel(servers.get(0).grpcAddress()).build());
+            clients.add(publisher);
+            publisher.publish("orders", "before");
+            alices.forEach(tail -> tail.atLeast(1));
+            bobs.forEach(tail -> tail.atLeast(1));
+
+            for (ServerProcess server : servers) {
+                change(server, administrator, "PATCH", "access/users/alice", "{'password':'new'}");
+            }
+
+            assertThat(alices).extracting(tail -> tail.awaitEnd().getCode()).containsOnly(Status.Code.UNAUTHENTICATED);
+            publisher.publish("orders", "after");
+            bobs.forEach(tail -> tail.atLeast(2));
+            assertThat(alices).allSatisfy(tail -> assertThat(tail.atLeast(1)).hasSize(1));
+        } finally {
+            clients.forEach(TestClient::close);
+        }
+    }
+
+    /** As a new user; adds the clients to {@code clients}. */
+    private List<Tail<SubscribeRequest, Message>> subscribeEverywhere(
+            List<ServerProcess> servers, Login administrator, String user, List<TestClient> clients) throws Exception {
+        change(
+                servers.get(0),
+                administrator,
+                "POST",
+                "access/users",
+                "{'name':'%s','password':'old','roles':['consumer']}".formatted(user));
+        Path password = Files.writeString(directory.resolve(user), "old");
+        Login login = new Login(administrator.authorities(), Optional.of(user), Optional.of(password));
+        List<Tail<SubscribeRequest, Message>> tails = new ArrayList<>();
+        for (ServerProcess server : servers) {
+            await().atMost(SOON).until(() -> listTopics(server, login) == Status.Code.OK);
+            TestClient client =
+                    new TestClient(login.channel(server.grpcAddress()).build());
+            clients.add(client);
+            tails.add(Tail.subscribe(
+                    client,
+                    SubscribeRequest.newBuilder()
+                            .setTopic("orders")
+                            .setStart(StartPosition.newBuilder().setEarliest(true))));
+        }
+        return tails;
     }
 
     private List<ServerOptions> cluster() throws IOException {

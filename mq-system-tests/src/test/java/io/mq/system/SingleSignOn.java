@@ -1,0 +1,53 @@
+package io.mq.system;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.jwk.JsonWebKey.OutputControlLevel;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.keys.EllipticCurves;
+import org.jose4j.lang.JoseException;
+
+/** Makes JWTs with a key of its own, and with another library than the one that checks them. */
+final class SingleSignOn {
+
+    private static final String ISSUER = "https://sso.invalid";
+    private static final String AUDIENCE = "mq";
+
+    private final PublicJsonWebKey key;
+
+    SingleSignOn() throws JoseException {
+        key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        key.setKeyId("key");
+    }
+
+    /** Writes the public key, and answers the settings of a server that takes its tokens. */
+    Map<String, String> publishTo(Path file) throws IOException {
+        Files.writeString(file, new JsonWebKeySet(key).toJson(OutputControlLevel.PUBLIC_ONLY));
+        return Map.of(
+                "mq.access.jwt.keys", file.toString(),
+                "mq.access.jwt.issuer", ISSUER,
+                "mq.access.jwt.audience", AUDIENCE);
+    }
+
+    String token(String user, String... roles) throws JoseException {
+        JwtClaims claims = new JwtClaims();
+        claims.setIssuer(ISSUER);
+        claims.setAudience(AUDIENCE);
+        claims.setSubject(user);
+        claims.setStringListClaim("roles", roles);
+        claims.setExpirationTimeMinutesInTheFuture(10);
+        JsonWebSignature signature = new JsonWebSignature();
+        signature.setPayload(claims.toJson());
+        signature.setAlgorithmHeaderValue(AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256);
+        signature.setKey(key.getPrivateKey());
+        signature.setKeyIdHeaderValue(key.getKeyId());
+        return signature.getCompactSerialization();
+    }
+}
