@@ -22,7 +22,7 @@ import java.util.Map;
  */
 public final class Preflight {
 
-    private static final int CLUSTER_PORTS = 3;
+    private static final int CLUSTER_PORTS = 2;
 
     private Preflight() {}
 
@@ -52,19 +52,17 @@ public final class Preflight {
         BrokerConfig config = BrokerConfig.from(configuration);
         requireFree(configuration, NodeSettings.ADDR, "gRPC", "--addr");
         requireFree(configuration, NodeSettings.HTTP_ADDR, "HTTP", "--http-addr");
-        requireClusterPortsFree(configuration);
+        configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
         requireCertificates(configuration);
         requireUsable(config.dataDirectory());
         return configuration;
     }
 
-    /** The node listens on the port that it is given and on the two behind it. */
-    private static void requireClusterPortsFree(Configuration configuration) {
-        configuration.get(ClusterSettings.ADDR).ifPresent(address -> {
-            for (int port = address.port(); port < address.port() + CLUSTER_PORTS; port++) {
-                requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr");
-            }
-        });
+    /** The node listens on the port that it is given and on the next. */
+    static void requireClusterPortsFree(HostAndPort address) {
+        for (int port = address.port(); port < address.port() + CLUSTER_PORTS; port++) {
+            requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr");
+        }
     }
 
     private static void requireCertificates(Configuration configuration) {

@@ -1,0 +1,27 @@
+package io.mq.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.Test;
+
+class PreflightTest {
+
+    private static final String HOST = "127.0.0.1";
+
+    @Test
+    void nodeNeedsTwoClusterPortsAndNoThird() {
+        // Others may have a port before the one that the system gives.
+        await().ignoreExceptions().untilAsserted(() -> {
+            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+                int port = taken.getLocalPort();
+                Preflight.requireClusterPortsFree(new HostAndPort(HOST, port - 2));
+                assertThatThrownBy(() -> Preflight.requireClusterPortsFree(new HostAndPort(HOST, port - 1)))
+                        .hasMessageContaining("cannot listen for other nodes on %s:%d", HOST, port);
+            }
+        });
+    }
+}
