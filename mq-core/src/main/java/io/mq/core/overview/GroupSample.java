@@ -47,9 +47,7 @@ public record GroupSample(
     GroupSample restrictedTo(Predicate<String> seesTopic) {
         List<String> all = topics();
         List<String> seen = all.stream().filter(seesTopic).toList();
-        return only(
-                seesTopic,
-                seen.equals(all) ? presence.problems() : GroupProblems.about(seen, presence.problems()));
+        return only(seesTopic, seen.equals(all) ? presence.problems() : GroupProblems.about(seen, presence.problems()));
     }
 
     private GroupSample only(Predicate<String> isKept, List<String> problems) {

@@ -30,7 +30,9 @@ public record PassedOn(Identity identity, String address) {
             parts = List.of("token", token.id());
         } else if (identity instanceof Identity.Certified certified) {
             parts = List.of(
-                    "certificate", certified.name(), Long.toString(certified.end().toEpochMilli()));
+                    "certificate",
+                    certified.name(),
+                    Long.toString(certified.end().toEpochMilli()));
         } else if (identity instanceof Identity.Named named) {
             String end = Long.toString(named.end().toEpochMilli());
             parts = List.of("name", named.name(), end, String.join(",", new TreeSet<>(named.roles())));

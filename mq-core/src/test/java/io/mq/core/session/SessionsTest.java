@@ -644,7 +644,9 @@ class SessionsTest {
         User first = new User("root", Optional.of("first"), Set.of("admin"), "1");
         put(first);
         AccessAdministration administration = administration();
-        administration.alterUser("root", Optional.empty(), Optional.of(Set.of())).join();
+        administration
+                .alterUser("root", Optional.empty(), Optional.of(Set.of()))
+                .join();
 
         put(first);
         assertThat(user("root")).isEqualTo(first.withRoles(Set.of()));
