@@ -14,13 +14,7 @@ class ReadAheadTest {
 
     @Test
     void anyMixOfReadsGivesTheMessageAndLeavesWhatFollowsIt() {
-        Seeds.forEach(500, random -> {
-            try {
-                readAtRandom(random);
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
-        });
+        Seeds.forEach(500, ReadAheadTest::readAtRandom);
     }
 
     private static void readAtRandom(RandomGenerator random) throws IOException {

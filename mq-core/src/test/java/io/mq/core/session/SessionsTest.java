@@ -18,13 +18,18 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SeekRequest;
+import io.mq.core.broker.StuckReaders;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Sample;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.RedriveRequest;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
@@ -40,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -70,6 +76,10 @@ class SessionsTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     private final AtomicLong nanos = new AtomicLong();
     private final List<Audit.Event> events = new CopyOnWriteArrayList<>();
+
+    /** Is run once, between the hashing of a new password and its command. */
+    private final AtomicReference<Runnable> afterHashing = new AtomicReference<>(() -> {});
+
     private BrokerFixture fixture;
     private Sessions sessions;
 
@@ -85,13 +95,24 @@ class SessionsTest {
     }
 
     private Sessions sessions(SignIn mode) {
+        return sessions(mode, OtherUsers.NONE);
+    }
+
+    private Sessions sessions(SignIn mode, OtherUsers others) {
         return new Sessions(
                 fixture.broker(),
                 new SessionConfig(mode, CertificateUsers.COMMON_NAME),
                 chain -> !chain.isEmpty(),
-                OtherUsers.NONE,
+                others,
                 new KeptAudit(),
-                new SessionPlatform(now::get, nanos::get, new Random(1)));
+                new SessionPlatform(this::tellTime, nanos::get, new Random(1)));
+    }
+
+    private Instant tellTime() {
+        if (Thread.currentThread().getName().equals("mq-passwords")) {
+            afterHashing.getAndSet(() -> {}).run();
+        }
+        return now.get();
     }
 
     @AfterEach
@@ -506,6 +527,173 @@ class SessionsTest {
                 .containsExactly("topic 'other'");
         assertThat(alice.access().audit(0, Optional.of(Audit.Outcome.DONE)).join())
                 .hasSize(1);
+    }
+
+    private void guess(String user, int times) {
+        for (int i = 0; i < times; i++) {
+            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic(user, "wrong")));
+        }
+    }
+
+    @Test
+    void ownPasswordDoesNotMakeUpForGuessesAtAnothers() {
+        guess("admin", 5);
+        signIn(basic("alice", "secret"));
+        guess("admin", 1);
+
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("admin", "wrong")));
+    }
+
+    @Test
+    void mistypingIsMadeUpForByTheRightPasswordOrByTime() {
+        guess("alice", 5);
+        signIn(basic("alice", "secret"));
+        guess("alcie", 5);
+        nanos.addAndGet(Duration.ofMinutes(15).toNanos());
+        guess("alcie", 2);
+    }
+
+    @Test
+    void rightToAGroupTellsNothingOfAHiddenTopic() {
+        allow("all group:g");
+        fixture.broker().groups().commit("g", "other", 0, 0, "").join();
+        Session alice = aliceWithoutRoles();
+        QueueSession queues = alice.queues();
+        List<MessagePlace> first = List.of(new MessagePlace(0, 0));
+
+        for (String topic : List.of("other", "missing")) {
+            List<ThrowingCallable> calls = List.of(
+                    () -> alice.commit("g", topic, 0, 0, "").join(),
+                    () -> alice.commit("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.commitFed("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.offsets("g", topic),
+                    () -> alice.seekTopic(new SeekRequest("g", topic, OptionalInt.empty(), StartPosition.LATEST, true))
+                            .join(),
+                    () -> queues.free(topic, "g", first).join(),
+                    () -> queues.skip(topic, "g", first).join(),
+                    () -> queues.redrive(topic, "g", FailureFilter.ANY, 1).join(),
+                    () -> queues.discard(topic, "g", DeliveryState.DEAD, FailureFilter.ANY, Optional.empty(), true)
+                            .join());
+            calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, call));
+            for (RedriveRequest.Action action : RedriveRequest.Action.values()) {
+                assertRefused(
+                        Reason.PERMISSION_DENIED,
+                        () -> queues.redrive(topic, "g", RedriveRequest.of(action))
+                                .join());
+            }
+        }
+    }
+
+    @Test
+    void groupIsShownAndSoughtWithoutItsHiddenTopics() {
+        allow("all group:g");
+        for (String topic : List.of("orders", "other")) {
+            fixture.publish(topic, "m");
+            fixture.broker().groups().commit("g", topic, 0, 0, "").join();
+            for (int i = 0; i < 3; i++) {
+                fixture.broker().groups().stuckReaders().ended(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
+            }
+        }
+        Session alice = aliceWithoutRoles();
+
+        assertThat(alice.describeGroup("g").topics()).containsExactly("orders");
+        assertThat(alice.describeGroup("g").problems())
+                .singleElement()
+                .asString()
+                .contains("'orders'");
+        assertThat(alice.watch().sample().join().groups().toString())
+                .contains("orders")
+                .doesNotContain("other");
+        assertThat(alice.seekAllTopics("g", StartPosition.LATEST, false).join()).hasSize(1);
+        assertThat(fixture.broker().groups().offsets("g", "other").get(0).committed())
+                .hasValue(0);
+    }
+
+    private User user(String name) {
+        return fixture.broker().accessEntries().policy().user(name).orElseThrow();
+    }
+
+    @Test
+    void newPasswordBringsBackNoRoleThatWasTakenMeanwhile() throws Exception {
+        AccessAdministration alice = signIn(basic("alice", "secret")).access();
+        afterHashing.set(() -> put(user("alice").withRoles(Set.of("viewer"))));
+
+        User altered =
+                alice.alterUser("alice", Optional.of("new"), Optional.empty()).join();
+
+        assertThat(altered.roles()).containsExactly("viewer");
+        fixture.restart();
+        sessions = sessions(SignIn.REQUIRED);
+        assertThat(signIn(basic("alice", "new")).grant().caller().roles()).containsExactly("viewer");
+    }
+
+    @Test
+    void tokenThatComesAfterItsOwnersDeletionIsRefused() {
+        AccessToken late = AccessToken.of("mq_late", "gone", "job", START, Optional.empty(), List.of());
+
+        assertRefused(
+                Reason.USER_NOT_FOUND,
+                () -> fixture.broker()
+                        .accessEntries()
+                        .put(late.toEntry(), Expected.ANYTHING)
+                        .join());
+    }
+
+    @Test
+    void administratorFromOutsideIsMadeOnceForEachOrigin() {
+        User first = new User("root", Optional.of("first"), Set.of("admin"), "1");
+        put(first);
+        AccessAdministration administration = administration();
+        administration
+                .alterUser("root", Optional.empty(), Optional.of(Set.of()))
+                .join();
+
+        put(first);
+        assertThat(user("root")).isEqualTo(first.withRoles(Set.of()));
+
+        put(new User("root", Optional.of("second"), Set.of("admin"), "2"));
+        assertThat(user("root").roles()).containsExactly("admin");
+    }
+
+    private AccessAdministration administration() {
+        allow("administer cluster");
+        return signIn(basic("alice", "secret")).access();
+    }
+
+    @Test
+    void longestPasswordThatCanBeSetSignsIn() {
+        String longest = "x".repeat(Passwords.CHARS_MAX);
+        administration().createUser("bob", Optional.of(longest), Set.of()).join();
+
+        assertThat(signIn(basic("bob", longest)).grant().caller().name()).isEqualTo("bob");
+        assertThatThrownBy(() -> signIn(basic("bob", longest + "x"))).hasMessageContaining("more than 1000");
+    }
+
+    @Test
+    void othersVouchForNoUserWhoHasAPassword() {
+        sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
+        put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
+
+        assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a user with a password");
+        assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
+        Session bob = signIn("Bearer bob");
+        assertThat(bob.grant().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
+
+        put(new User("bob", Optional.of("hash"), Set.of(), ""));
+        assertRefused(Reason.UNAUTHENTICATED, bob::topics);
+    }
+
+    /** Takes a token for a name, and knows names in any case. */
+    private static final class TrustingUsers implements OtherUsers {
+        @Override
+        public Optional<Identity> find(String user, char[] password) {
+            return Optional.of(verify(user.toLowerCase(Locale.ROOT)));
+        }
+
+        @Override
+        public Identity verify(String token) {
+            return Identity.ofName(token, Set.of("staff"), START.plusSeconds(60));
+        }
     }
 
     private final class KeptAudit implements Audit {
