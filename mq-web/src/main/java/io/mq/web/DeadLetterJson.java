@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.backlog.Cause;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
 import io.mq.core.queue.QueueFigures;
@@ -68,8 +69,19 @@ final class DeadLetterJson {
     /** @param expected how many must match, or nothing is done */
     public record Discard(
             String state,
+            List<QueueJson.Place> messages,
             String cause,
             String reason,
             @Within(min = 0) Integer expected,
-            Boolean dryRun) {}
+            Boolean dryRun) {
+
+        DiscardRequest toRequest() {
+            return new DiscardRequest(
+                    DeadLetterJson.state(state),
+                    filter(cause, reason),
+                    Optional.ofNullable(messages).map(QueueJson.Place::read),
+                    Optional.ofNullable(expected),
+                    Boolean.TRUE.equals(dryRun));
+        }
+    }
 }

@@ -223,15 +223,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> discard(
             @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
-        return session.queues()
-                .discard(
-                        topic,
-                        group,
-                        DeadLetterJson.state(asked.state()),
-                        DeadLetterJson.filter(asked.cause(), asked.reason()),
-                        Optional.ofNullable(asked.expected()),
-                        Boolean.TRUE.equals(asked.dryRun()))
-                .thenApply(Changed::new);
+        return session.queues().discard(topic, group, asked.toRequest()).thenApply(Changed::new);
     }
 
     @POST

@@ -588,7 +588,7 @@ paths:
     post:
       operationId: discardMessages
       tags: [queues]
-      summary: "Give up all dead or parked messages, or those that have failed in one way"
+      summary: "Give up dead or parked messages: all, named ones, or those that have failed in one way"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -2357,7 +2357,8 @@ components:
       type: object
       additionalProperties: false
       properties:
-        state: { type: string, enum: [dead, parked], description: "dead where it is missing" }
+        state: { type: string, enum: [dead, parked], description: "dead where it is missing; a message in another state is never given up" }
+        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Only among these, 1 to 1000" }
         cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only messages that have failed so" }
         reason: { type: string, description: "Only messages with exactly this reason; empty for those without one" }
         expected: { type: integer, format: int32, minimum: 0, description: "How many must match, or nothing is done" }

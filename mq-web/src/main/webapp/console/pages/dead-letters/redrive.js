@@ -27,10 +27,9 @@ export function Redrive({ queue, which, number }) {
 
 export function Discard({ queue, which, number }) {
   async function discard() {
-    // The node refuses where there are more by now than the user has agreed to.
-    const { changed } = await (which?.messages
-      ? api.post(`${queuePath(queue)}/skip`, which)
-      : api.post(`${queuePath(queue)}/discard`, { ...which, state: queue.state, expected: number }));
+    // The node refuses where there are more or fewer by now than the user has agreed to.
+    const request = { ...which, state: queue.state, expected: number };
+    const { changed } = await api.post(`${queuePath(queue)}/discard`, request);
     return `Discarded ${plural(changed, 'message')}`;
   }
   const what = plural(number, `${queue.state} message`);

@@ -82,6 +82,23 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void discardOfNamedMessagesTakesOnlyThoseInItsState() {
+        publish(4);
+        settle(post("receive", "{'max': 4, 'wait': '10s'}"), "reject", "reject", "reject", "park");
+        post("redrive", "{'messages': [{'offset': 0}]}");
+        await().until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
+        String named = "'messages': [{'offset': 0}, {'offset': 1}, {'offset': 1}, {'offset': 3}]";
+
+        assertThat(call(400, "POST " + queue + "/discard", "{%s, 'expected': 2}".formatted(named)))
+                .contains("1 match");
+        assertThat(post("discard", "{%s, 'reason': 'other'}".formatted(named))).isEqualTo("{'changed':0}");
+        assertThat(post("discard", "{%s}".formatted(named))).isEqualTo("{'changed':1}");
+        assertThat(post("discard", "{%s, 'state': 'parked'}".formatted(named))).isEqualTo("{'changed':1}");
+
+        assertThat(get(group)).contains("'ready':1", "'dead':1", "'parked':0");
+    }
+
+    @Test
     void exportWaitsWhereThatHelpsAndElseSaysThatItBrokeOff() throws IOException {
         Iterator<CompletableFuture<Listing>> pages = List.<CompletableFuture<Listing>>of(
                         CompletableFuture.completedFuture(new Listing(List.of(), "0-1")),
@@ -145,6 +162,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
             {"POST " + queue + "/settle", "{'results': [{'action': 'ack'}]}", "results[0].token"},
             {"POST " + queue + "/skip", "{'messages': [{'offset': 1}, null]}", "messages[1]"},
             {"POST " + queue + "/redrive", "{'messages': []}", "messages"},
+            {"POST " + queue + "/discard", "{'messages': []}", "messages"},
             {"GET " + queue + "/explain", "", "offset"},
             {"GET " + queue + "/export?state=done", "", "state"},
             {"PATCH " + group, "{'filter': 'a >'}", "filter"},

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -248,34 +249,33 @@ public record DeadLettersCommand(Call call) {
                     String state) {
         Values.require(choice.ways() == 1, "say which: one of --message, --reason and --all");
         Route route = queue.route(call);
-        Json order = choice.toJson();
-        long count;
-        if (choice.places == null) {
-            count = call.rest()
-                    .send(
-                            "POST",
-                            route.below("discard"),
-                            order.with("state", state).with("dryRun", true))
-                    .number("changed");
-            // What dies while the user thinks it over is not discarded unseen.
-            order.with("dryRun", null).with("expected", count);
-        } else {
-            count = choice.places.size();
-            choice.places.forEach(place -> requireGivenUp(route, place));
+        Json order = choice.toJson().with("state", state);
+        long count = call.rest()
+                .send("POST", route.below("discard"), order.with("dryRun", true))
+                .number("changed");
+        if (choice.places != null && count < Set.copyOf(choice.places).size()) {
+            throw ExitException.failed(whyNotAll(route, choice.places, state) + "; nothing was discarded");
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group));
-        Json result = call.rest().send("POST", route.below(choice.places == null ? "discard" : "skip"), order);
+        // The node refuses where some have died or were redriven while the user thought it over.
+        Json result = call.rest()
+                .send("POST", route.below("discard"), order.with("dryRun", null).with("expected", count));
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");
     }
 
-    /** The node would skip a healthy message just as well, for a slip in its offset. */
-    private void requireGivenUp(Route queue, Place place) {
-        String state = call.rest()
-                .get(queue.below("explain").with("partition", place.partition()).with("offset", place.offset()))
-                .text("state");
-        if (!state.equals("dead") && !state.equals("parked")) {
-            throw ExitException.failed(
-                    "message %s is %s, not dead or parked; nothing was discarded".formatted(place, state));
+    private String whyNotAll(Route queue, List<Place> places, String wanted) {
+        for (Place place : places) {
+            String state = call.rest()
+                    .get(queue.below("explain")
+                            .with("partition", place.partition())
+                            .with("offset", place.offset()))
+                    .text("state");
+            if (!state.equals(wanted)) {
+                boolean isGivenUp = state.equals("dead") || state.equals("parked");
+                return "message %s is %s, not %s%s"
+                        .formatted(place, state, wanted, isGivenUp ? ", and takes --state " + state : "");
+            }
         }
+        return "not all of them were " + wanted;
     }
 }

@@ -88,6 +88,8 @@ final class Transitions {
             case COMMIT -> slot.hold != null;
             case FREE -> slot.status == Status.PARKED || slot.status == Status.DELAYED;
             case SKIP -> slot.status != Status.LEASED;
+            case DISCARD_DEAD -> slot.status.isDead();
+            case DISCARD_PARKED -> slot.status == Status.PARKED;
         };
     }
 
@@ -118,7 +120,7 @@ final class Transitions {
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
             case FREE -> slot.notes.cause().isPresent() ? revive(slot) : release(slot);
-            case SKIP -> end(slot, DeliveryState.SKIPPED);
+            case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
 

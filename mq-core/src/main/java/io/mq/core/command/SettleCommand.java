@@ -30,7 +30,11 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<V
         /** By hand, without a lease. */
         FREE,
         /** By hand, without a lease. */
-        SKIP
+        SKIP,
+        /** A skip of a message that is dead, and of no other. */
+        DISCARD_DEAD,
+        /** A skip of a message that is parked, and of no other. */
+        DISCARD_PARKED
     }
 
     /** @param delay of a nack or a renewal */

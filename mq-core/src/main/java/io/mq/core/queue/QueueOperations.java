@@ -13,6 +13,7 @@ import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -69,6 +70,11 @@ public final class QueueOperations {
     /** Gives up messages that are not leased; answers how many were open or dead. */
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
         return settle(topic, group, messages, Verb.SKIP);
+    }
+
+    /** Gives up those that are in this state, dead or parked, when their shard applies the command; answers how many. */
+    CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
+        return settle(topic, group, messages, state == DeliveryState.PARKED ? Verb.DISCARD_PARKED : Verb.DISCARD_DEAD);
     }
 
     private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, Verb verb) {

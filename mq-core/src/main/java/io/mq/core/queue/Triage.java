@@ -5,6 +5,8 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,31 +44,32 @@ public final class Triage {
                 .thenApply(done -> tally);
     }
 
-    /**
-     * Gives messages up, and answers how many.
-     *
-     * @param expected how many there must be, or nothing is done
-     */
-    public CompletableFuture<Integer> discard(
-            DeliveryState state, FailureFilter filter, Optional<Integer> expected, boolean isDryRun) {
-        return select(state, filter).thenCompose(messages -> {
-            if (expected.isPresent() && expected.get() != messages.size()) {
-                throw Bounds.invalid(
-                        "expected",
-                        "is %d, but %d match now; nothing was discarded, look at them again"
-                                .formatted(expected.get(), messages.size()));
-            }
-            return isDryRun ? CompletableFuture.completedFuture(messages.size()) : skip(messages);
-        });
+    /** Gives messages up, and answers how many. One that leaves its state while this works is left alone. */
+    public CompletableFuture<Integer> discard(DiscardRequest request) {
+        return request.messages()
+                .map(named -> selectAmong(named, request.state(), request.filter()))
+                .orElseGet(() -> select(request.state(), request.filter()))
+                .thenCompose(messages -> {
+                    int expected = request.expected().orElse(messages.size());
+                    if (expected != messages.size()) {
+                        throw Bounds.invalid(
+                                "expected",
+                                "is %d, but %d match now; nothing was discarded, look at them again"
+                                        .formatted(expected, messages.size()));
+                    }
+                    return request.isDryRun()
+                            ? CompletableFuture.completedFuture(messages.size())
+                            : discard(messages, request.state());
+                });
     }
 
-    private CompletableFuture<Integer> skip(List<MessagePlace> messages) {
-        CompletableFuture<Integer> skipped = CompletableFuture.completedFuture(0);
+    private CompletableFuture<Integer> discard(List<MessagePlace> messages, DeliveryState state) {
+        CompletableFuture<Integer> discarded = CompletableFuture.completedFuture(0);
         for (List<MessagePlace> part : partsOf(messages)) {
-            skipped = skipped.thenCompose(
-                    before -> operations.skip(topic, group, part).thenApply(more -> before + more));
+            discarded = discarded.thenCompose(
+                    before -> operations.discard(topic, group, part, state).thenApply(more -> before + more));
         }
-        return skipped;
+        return discarded;
     }
 
     /** Redrives dead messages as one job. Where none matches, the job stays as it is. */
@@ -98,6 +101,25 @@ public final class Triage {
                     }
                 })
                 .thenApply(done -> selected);
+    }
+
+    private CompletableFuture<List<MessagePlace>> selectAmong(
+            List<MessagePlace> named, DeliveryState state, FailureFilter filter) {
+        return context.upToDate(group, topic)
+                .thenCompose(found -> context.read(() -> named.stream()
+                        .distinct()
+                        .filter(place -> find(found, place)
+                                .filter(item -> item.status().shown() == state)
+                                .filter(item -> filter.admits(
+                                        item, () -> context.records().reasonOf(item)))
+                                .isPresent())
+                        .toList()));
+    }
+
+    private Optional<Item> find(Topic found, MessagePlace place) {
+        return context.state()
+                .backlog(group, found, Catalog.require(found, place.partition()).partition())
+                .flatMap(backlog -> backlog.find(place.offset()));
     }
 
     private CompletableFuture<Void> visitAll(DeliveryState state, BiConsumer<Backlog, Item> visitor) {

@@ -8,6 +8,7 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.Explanation;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
@@ -156,19 +157,11 @@ public final class QueueSession {
     }
 
     /** As {@link Triage#discard}. */
-    public CompletableFuture<Integer> discard(
-            String topic,
-            String group,
-            DeliveryState state,
-            FailureFilter filter,
-            Optional<Integer> expected,
-            boolean isDryRun) {
-        requireSightOf(filter, topic);
+    public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
+        requireSightOf(request.filter(), topic);
         grant.require(Operation.SEEK, Kind.GROUP, group);
         Triage triage = broker.queues().operations().triage(topic, group);
-        return isDryRun
-                ? triage.discard(state, filter, expected, true)
-                : audited("discard", group, () -> triage.discard(state, filter, expected, false));
+        return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
     }
 
     /** A reason may quote its message, and a count would confirm a guess at it. */

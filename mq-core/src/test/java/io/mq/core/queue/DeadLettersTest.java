@@ -98,6 +98,20 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
+    void letterThatIsRedrivenBetweenItsSelectionAndItsDiscardStays() {
+        publish(record("healthy"));
+        settle(receive(1), Action.REJECT);
+        List<MessagePlace> selected = List.of(new MessagePlace(0, 0));
+        redrive(RedriveRequest.Action.START);
+
+        assertThat(queues().operations()
+                        .discard(TOPIC, GROUP, selected, DeliveryState.DEAD)
+                        .join())
+                .isZero();
+        assertThat(texts(receive(1))).containsExactly("healthy");
+    }
+
+    @Test
     void redriveKeepsItsPaceAndCanBeStoppedResumedAndCancelled() throws IOException {
         publish(50, i -> record("m" + i));
         settle(receive(50), Action.REJECT);

@@ -157,7 +157,7 @@ final class QueueModel {
                 }
                 message.state = DeliveryState.READY;
             }
-            case SKIP -> message.state = DeliveryState.SKIPPED;
+            case SKIP, DISCARD_DEAD, DISCARD_PARKED -> message.state = DeliveryState.SKIPPED;
             case RENEW, FILTER, MISS, COMMIT -> {}
         }
         return true;
@@ -169,6 +169,8 @@ final class QueueModel {
             case SKIP ->
                 message.state == DeliveryState.DEAD
                         || (isOpen((int) verdict.offset()) && message.state != DeliveryState.LEASED);
+            case DISCARD_DEAD -> message.state == DeliveryState.DEAD;
+            case DISCARD_PARKED -> message.state == DeliveryState.PARKED;
             case ACK -> message.leaseId == verdict.leaseId();
             default -> message.leaseId == verdict.leaseId() && message.state == DeliveryState.LEASED;
         };

@@ -75,7 +75,9 @@ class QueueModelTest {
             Verb.RENEW,
             Verb.PARK,
             Verb.FREE,
-            Verb.SKIP);
+            Verb.SKIP,
+            Verb.DISCARD_DEAD,
+            Verb.DISCARD_PARKED);
     private static final RecordBatch STORED =
             RecordBatch.of(Collections.nCopies(FIRST + 5 * STEPS, Records.record("")));
 

@@ -187,6 +187,21 @@ class ConsoleIT {
     }
 
     @Test
+    void letterThatSomebodyRedrivesMeanwhileIsNotDiscarded() {
+        api.createTopic("raced");
+        api.publish("raced", "healthy");
+        api.reject("raced", "raced", "outage");
+        browser.open("dead-letters/raced/raced?message=0:0")
+                .press("Discard this message")
+                .sees("Discard 1 dead message?");
+
+        api.call("POST", "topics/raced/groups/raced/redrive", Map.of());
+
+        browser.press("Discard 1").sees("nothing was discarded").keys(ESCAPE);
+        assertThat(api.receive("raced", "raced").get("payload").getAsString()).isEqualTo("healthy");
+    }
+
+    @Test
     void tailShowsWhatMatchesAndLosesNothingInAPause() {
         api.createTopic("logs");
         browser.open("topics/logs/tail?text=error").sees("Live");
