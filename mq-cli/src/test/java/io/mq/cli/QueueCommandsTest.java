@@ -19,4 +19,11 @@ class QueueCommandsTest extends WithRecordingNode {
                 .contains("\"offset\":7", "\"state\":\"dead\"", "\"expected\":1")
                 .doesNotContain("dryRun");
     }
+
+    @Test
+    void editCanRemoveAHeaderAndNothingElse() {
+        mq.run("dead-letters edit g t -m 7 --remove-header old").ok();
+
+        assertThat(asked).singleElement().asString().contains("\"removeHeaders\":[\"old\"]");
+    }
 }

@@ -16,6 +16,7 @@ import io.mq.proto.QueuedMessage;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -126,7 +127,8 @@ final class QueueCalls {
                         asked.getConsumerGroup(),
                         new MessagePlace(asked.getPartition(), asked.getOffset()),
                         asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
-                        RecordMessages.headers(asked.getHeadersMap()))
+                        RecordMessages.headers(asked.getHeadersMap()),
+                        Set.of())
                 .thenApply(BacklogMessages::toProto);
     }
 }

@@ -104,7 +104,8 @@ final class QueueJson {
         }
     }
 
-    public record EditMessage(String payload, Map<String, String> headers, Encoding encoding) {}
+    public record EditMessage(
+            String payload, Map<String, String> headers, List<String> removeHeaders, Encoding encoding) {}
 
     public record Selection(@Required List<Place> messages) {}
 

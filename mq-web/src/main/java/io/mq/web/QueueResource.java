@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -175,8 +176,8 @@ public class QueueResource {
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset,
             EditMessage edit) {
-        if (edit.payload() == null && edit.headers() == null) {
-            throw Field.invalid("payload", "or headers must be there");
+        if (edit.payload() == null && edit.headers() == null && edit.removeHeaders() == null) {
+            throw Field.invalid("payload", "or headers or removeHeaders must be there");
         }
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
         CompletionStage<ListedMessage> changed = session.queues()
@@ -185,7 +186,8 @@ public class QueueResource {
                         group,
                         new MessagePlace(partition, offset),
                         Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text)),
-                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()));
+                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
+                        edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()));
         return Answers.apart(changed, edited -> QueuedMessage.of(edited, encoding));
     }
 

@@ -1990,6 +1990,7 @@ components:
       properties:
         payload: { type: string, description: "Stays where it is missing" }
         headers: { type: object, additionalProperties: { type: string }, description: "In the place of those of the same names" }
+        removeHeaders: { type: array, nullable: true, items: { type: string }, description: "Names of headers that go, before headers are set" }
         encoding: { $ref: '#/components/schemas/Encoding' }
     Selection:
       type: object

@@ -122,7 +122,10 @@ const Opened = ({ message, children }) => html`
 function Edit({ queue, message }) {
   const [draft, setDraft] = useState(() => draftOf({ ...message, key: undefined }));
   async function save() {
-    await api.patch(`${queuePath(queue)}/messages/${message.partition}/${message.offset}`, contentOf(draft));
+    const content = contentOf(draft);
+    const removeHeaders = Object.keys(message.headers).filter(name => !Object.hasOwn(content.headers, name));
+    const target = `${queuePath(queue)}/messages/${message.partition}/${message.offset}`;
+    await api.patch(target, { ...content, removeHeaders });
     return `Saved message ${placeOf(message)}`;
   }
   return html`

@@ -99,6 +99,19 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void editRemovesTheHeadersThatItNamesAndKeepsTheOthers() {
+        call(201, "POST " + topic + "/messages", "{'headers': {'kept': '1', 'tpyo': '2'}}");
+        settle(post("receive", "{'wait': '10s'}"), "park");
+
+        call(200, "PATCH " + queue + "/messages/0/0", "{'headers': {'typo': '2'}, 'removeHeaders': ['tpyo', 'none']}");
+        post("redrive", "{}");
+
+        assertThat(post("receive", "{'wait': '10s'}"))
+                .contains("'kept':'1'", "'typo':'2'")
+                .doesNotContain("tpyo");
+    }
+
+    @Test
     void exportWaitsWhereThatHelpsAndElseSaysThatItBrokeOff() throws IOException {
         Iterator<CompletableFuture<Listing>> pages = List.<CompletableFuture<Listing>>of(
                         CompletableFuture.completedFuture(new Listing(List.of(), "0-1")),

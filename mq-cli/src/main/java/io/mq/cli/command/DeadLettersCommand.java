@@ -187,9 +187,14 @@ public record DeadLettersCommand(Call call) {
                             names = {"--header", "-H"},
                             paramLabel = "NAME=VALUE",
                             description = "Adds or replaces a header.")
-                    List<Header> headers) {
-        Values.require(payload != null || headers != null, "say what is to change: --payload or --header");
+                    List<Header> headers,
+            @Option(names = "--remove-header", paramLabel = "NAME", description = "Takes a header away.")
+                    List<String> removedHeaders) {
+        Values.require(
+                payload != null || headers != null || removedHeaders != null,
+                "say what is to change: --payload, --header or --remove-header");
         Json change = Json.of("headers", Header.byName(headers))
+                .with("removeHeaders", removedHeaders)
                 .with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
         Json edited = call.rest()
                 .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);

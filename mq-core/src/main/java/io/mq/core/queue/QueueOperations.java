@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -106,13 +107,21 @@ public final class QueueOperations {
      *
      * @param payload empty where it stays
      * @param headers in the place of those of the same names
+     * @param removedHeaders their names; they go before the others are set
      */
     public CompletableFuture<ListedMessage> edit(
-            String topicName, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+            String topicName,
+            String group,
+            MessagePlace message,
+            Optional<ByteBuffer> payload,
+            List<Header> headers,
+            Set<String> removedHeaders) {
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> edit(topic, group, message, record -> {
-                    Record edited =
-                            new Record(record.key(), payload.orElse(record.payload()), record.headers()).with(headers);
+                    List<Header> kept = record.headers().stream()
+                            .filter(header -> !removedHeaders.contains(header.name()))
+                            .toList();
+                    Record edited = new Record(record.key(), payload.orElse(record.payload()), kept).with(headers);
                     context.host().requirePublishable(topic, edited);
                     return edited;
                 }));

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -131,10 +132,15 @@ public final class QueueSession {
 
     /** The group takes the new content for the topic's, so its author has to be one who may publish there. */
     public CompletableFuture<ListedMessage> edit(
-            String topic, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+            String topic,
+            String group,
+            MessagePlace message,
+            Optional<ByteBuffer> payload,
+            List<Header> headers,
+            Set<String> removedHeaders) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        return move("edit", group, queue -> queue.edit(topic, group, message, payload, headers));
+        return move("edit", group, queue -> queue.edit(topic, group, message, payload, headers, removedHeaders));
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +87,7 @@ class DeadLettersTest extends QueueFixture {
         settle(receive(1), Action.REJECT);
 
         queues().operations()
-                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes("right")), List.of())
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes("right")), List.of(), Set.of())
                 .join();
         fixture.restart();
 

@@ -161,7 +161,11 @@ class ConsoleIT {
     void oneDeadLetterIsEditedAndRedrivenAndTheOthersAreDiscarded(Look look) throws IOException {
         String name = "jobs-" + look;
         api.createTopic(name);
-        api.publish(name, "tpyo", "spam", "spam");
+        api.call(
+                "POST",
+                "topics/" + name + "/messages",
+                Map.of("payload", "tpyo", "headers", Map.of("form", "ada"), "encoding", "utf8"));
+        api.publish(name, "spam", "spam");
         List.of("misspelled", "unwanted", "unwanted").forEach(reason -> api.reject(name, name, reason));
 
         browser.use(look).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
@@ -170,6 +174,7 @@ class ConsoleIT {
                 .press("0:0")
                 .press("Edit")
                 .fill("Payload", "typo")
+                .fill("Name of header 1", "from")
                 .press("Save");
         browser.sees("Before it was edited").press("Close the message").seesNo("Before it was edited");
         browser.focus("Select 0:0")
@@ -178,7 +183,9 @@ class ConsoleIT {
                 .sees("Redrive 1 message?")
                 .check("redrive");
         browser.press("Redrive").sees("Finished: 1 redriven", "Dead (2)");
-        assertThat(api.receive(name, name).get("payload").getAsString()).isEqualTo("typo");
+        JsonObject redriven = api.receive(name, name);
+        assertThat(redriven.get("payload").getAsString()).isEqualTo("typo");
+        assertThat(redriven.getAsJsonObject("headers").keySet()).containsExactly("from");
 
         browser.press("Discard all")
                 .sees("Discard 2 dead messages?")
