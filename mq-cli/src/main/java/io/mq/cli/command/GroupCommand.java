@@ -3,6 +3,7 @@ package io.mq.cli.command;
 import io.mq.cli.message.Place;
 import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,6 +61,11 @@ public record GroupCommand(Call call) {
 
         @Option(names = "--prefetch", paramLabel = "N", description = "Unsettled messages that a Subscribe holds.")
         private Integer prefetch;
+
+        /** A node makes a new group a queue group for any setting that only those have. */
+        boolean isForQueue() {
+            return !toJson().with("filter", null).names().isEmpty();
+        }
 
         Json toJson() {
             return Json.of("ackMode", isQueue ? "QUEUE" : null)
@@ -142,9 +148,24 @@ public record GroupCommand(Call call) {
             aliases = {"add", "declare"},
             description = "Set a group up before its first member comes.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
-        call.done(
-                call.rest().send("PUT", Route.of("groups", name), settings.toJson()),
-                "Group '" + name + "' is set up.");
+        Route group = Route.of("groups", name);
+        // The same request would turn a log group that is there into a queue group, for good.
+        call.rest().find(group).ifPresent(known -> requireKind(name, known, settings.isForQueue()));
+        call.done(call.rest().send("PUT", group, settings.toJson()), "Group '" + name + "' is set up.");
+    }
+
+    private static void requireKind(String name, Json known, boolean isQueueWanted) {
+        boolean isQueue = known.text("ackMode").equals("QUEUE");
+        if (isQueueWanted && !isQueue) {
+            throw ExitException.failed(
+                    "'%1$s' is a log group; take another name, or convert it for good with 'mq group alter %1$s --queue'"
+                            .formatted(name));
+        }
+        if (isQueue && !isQueueWanted) {
+            throw ExitException.failed(
+                    "'%1$s' is a queue group; take another name, or change its settings with 'mq group alter %1$s'"
+                            .formatted(name));
+        }
     }
 
     @Command(

@@ -118,6 +118,19 @@ abstract class MessageTests extends WithNode {
         assertThat(run("group seek NAMEs NAME --to 0").failed(1)).contains("there is no group");
     }
 
+    @Test
+    void createNeverChangesTheKindOfAGroup() {
+        run("group create NAME").ok();
+        run("group create NAME --filter 'n = 1'").ok();
+
+        assertThat(run("group create NAME --queue").failed(1)).contains("mq group alter " + name + " --queue");
+        assertThat(json("group describe NAME").text("ackMode")).isEqualTo("LOG");
+
+        run("group alter NAME --queue").ok();
+        run("group create NAME --max-attempts 2").ok();
+        assertThat(run("group create NAME").failed(1)).contains("is a queue group");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--group", "--queue"})
     void groupMovesOnByExactlyWhatIsPrinted(String kind) {
