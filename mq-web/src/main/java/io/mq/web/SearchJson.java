@@ -35,8 +35,12 @@ final class SearchJson {
         }
     }
 
-    /** @param cursor missing at the end of a search */
-    public record FoundMessages(List<FoundMessage> messages, long scanned, long remaining, String cursor) {
+    /**
+     * @param unsearched missing unless a tail was cut short before it had its last messages
+     * @param cursor missing at the end of a search
+     */
+    public record FoundMessages(
+            List<FoundMessage> messages, long scanned, long remaining, Long unsearched, String cursor) {
         static FoundMessages of(Findings findings, Encoding encoding) {
             return new FoundMessages(
                     findings.hits().stream()
@@ -44,6 +48,7 @@ final class SearchJson {
                             .toList(),
                     findings.scanned(),
                     findings.remaining(),
+                    findings.unsearched() == 0 ? null : findings.unsearched(),
                     findings.cursor().orElse(null));
         }
     }

@@ -2337,6 +2337,7 @@ components:
         messages: { type: array, items: { $ref: '#/components/schemas/FoundMessage' } }
         scanned: { type: integer, format: int64, description: "Messages that this request has looked at" }
         remaining: { type: integer, format: int64, description: "Messages that have yet to be looked at" }
+        unsearched: { type: integer, format: int64, description: "Of a tail that was cut short before it had found last messages: the older ones that it has not looked at. A search does" }
         cursor: { type: string, description: "Missing at the end of a search" }
     FailureReason:
       type: object

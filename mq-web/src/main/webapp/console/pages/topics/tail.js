@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { api, path } from '../../api/client.js';
+import { api, path, withQuery } from '../../api/client.js';
+import { link } from '../../frame/router.js';
 import { plural } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Card, Empty, Failure } from '../../ui/parts.js';
@@ -16,7 +17,7 @@ const RETRY_MILLIS = 2000;
 /** Further behind than this with a full answer, the tail jumps to the end and says so. */
 const BEHIND_MAX = 1000;
 
-const NOTHING = { messages: [], passedOver: 0 };
+const NOTHING = { messages: [], passedOver: 0, unsearched: 0 };
 
 const sleep = millis => new Promise(resolve => setTimeout(resolve, millis));
 
@@ -39,9 +40,10 @@ function useTail(target, isPaused) {
     const page = await api.get(`${target}&max=${SHOWN_MAX}&${new URLSearchParams(position.current)}`, { signal });
     const jump = page.messages.length === SHOWN_MAX && page.remaining > BEHIND_MAX ? page.remaining : 0;
     position.current = { wait: '25s', ...(jump === 0 && { cursor: page.cursor }) };
-    setState(({ messages, passedOver }) => ({
+    setState(({ messages, passedOver, unsearched }) => ({
       messages: [...page.messages.toReversed(), ...messages].slice(0, SHOWN_MAX),
       passedOver: passedOver + jump,
+      unsearched: page.unsearched ?? unsearched,
       isLive: true,
     }));
   }
@@ -76,7 +78,7 @@ export function Tail({ topic, may, query }) {
   const criteria = criteriaIn(query, BY_CONTENT);
   const [isPaused, setPaused] = useState(false);
   const target = `${path`topics/${topic.name}/tail`}?${parametersOf(criteria)}`;
-  const { messages, passedOver, isLive, problem } = useTail(target, useIsHidden() || isPaused);
+  const { messages, passedOver, unsearched, isLive, problem } = useTail(target, useIsHidden() || isPaused);
   const empty = html`<${Empty} title="Waiting for messages" command="mq publish ${topic.name} hello" />`;
   return html`
     <${CriteriaForm} fields=${BY_CONTENT} criteria=${criteria} submit="Follow">
@@ -93,6 +95,11 @@ export function Tail({ topic, may, query }) {
               : `The newest ${SHOWN_MAX} stay here. Looking consumes nothing.`}
           </span>
         </div>
+        ${unsearched > 0 && html`
+          <p class="bar" role="status">
+            <span>The look back was cut short before ${plural(unsearched, 'older message')}.</span>
+            <a href=${withQuery(link`topics/${topic.name}/messages`, criteria)}>Search all messages</a>
+          </p>`}
         <${MessageTable} messages=${messages} query=${query} empty=${empty} />
       <//>
     <//>`;

@@ -4,6 +4,7 @@ import io.mq.cli.message.Search;
 import io.mq.cli.message.Sink;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,6 +51,11 @@ public final class TailCommand implements Runnable {
             Json page = call.rest().get(next);
             match.messagesOf(page).forEach(sink::accept);
             sink.flush();
+            if (page.has("unsearched")) {
+                call.shell()
+                        .note("The look back was cut short before %s; 'mq message search' goes through all."
+                                .formatted(Units.count(page.number("unsearched"), "older message")));
+            }
             next = tail.with("cursor", page.text("cursor")).with("wait", "25s");
         } while (!exitsAtEnd);
     }

@@ -70,6 +70,7 @@ public final class Searches {
                     scan.hits(),
                     scan.scanned(),
                     rest.remaining(),
+                    0,
                     rest.remaining() == 0 ? Optional.empty() : Optional.of(rest.text())));
         });
     }
@@ -77,7 +78,7 @@ public final class Searches {
     /**
      * Waits for messages behind the query's cursor, or behind the topic's end, and answers them oldest first.
      *
-     * @param last without a cursor, so many of the newest matches are answered at once
+     * @param last without a cursor, so many of the newest matches are answered at once, as far as one request finds them
      */
     public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
         if (last > 0 && query.cursor().isEmpty()) {
@@ -146,10 +147,11 @@ public final class Searches {
     private Findings newest(Topic topic, Query query) {
         Cursor stored = begin(topic, Window.ALL, Direction.NEWEST);
         Scan scan = new Scan(state, context, topic, query);
-        scan.advance(stored);
+        Cursor older = scan.advance(stored);
         List<Findings.Hit> hits = new ArrayList<>(scan.hits());
         Collections.reverse(hits);
-        return new Findings(hits, scan.scanned(), 0, Optional.of(stored.beyond().text()));
+        long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;
+        return new Findings(hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()));
     }
 
     private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {
@@ -159,7 +161,7 @@ public final class Searches {
                 || isDraining
                 || context.nanoClock().getAsLong() - deadlineNanos >= 0) {
             return CompletableFuture.completedFuture(
-                    new Findings(scan.hits(), scan.scanned(), rest.remaining(), Optional.of(rest.text())));
+                    new Findings(scan.hits(), scan.scanned(), rest.remaining(), 0, Optional.of(rest.text())));
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         var unused = tailing.schedule(() -> pause.complete(null), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);

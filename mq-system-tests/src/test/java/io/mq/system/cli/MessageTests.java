@@ -88,6 +88,15 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
+    void tailSaysWhereItsLookBackWasCutShort() {
+        topicWith("old\n");
+        run("publish NAME", "x".repeat(3_000_000)).ok();
+
+        assertThat(run("tail NAME -e").failed(0)).contains("1 older message", "mq message search");
+        assertThat(run("tail NAME -e -n 1").failed(0)).isEmpty();
+    }
+
+    @Test
     void badLineLeavesAFileUnpublishedAndAPipePublishedUpToIt() throws IOException {
         String lines = "{\"payload\": {\"id\": 1.50}}\r\n\r\n{\"paylaod\": 2}\r\n{\"payload\": 3}\r\n";
         Files.writeString(file("lines"), lines);

@@ -219,6 +219,19 @@ class ConsoleIT {
     }
 
     @Test
+    void tailThatIsCutShortLeadsToTheSearch() throws IOException {
+        api.createTopic("haystack");
+        api.publish("haystack", "old needle");
+        String hay = "x".repeat(7_500_000);
+        for (int i = 0; i < 9; i++) {
+            api.send("POST", "/api/v1/topics/haystack/messages", hay, "Content-Type", "application/octet-stream");
+        }
+
+        browser.open("topics/haystack/tail?text=needle").sees("cut short").check("tail-cut-short");
+        browser.press("Search all messages").sees("old needle");
+    }
+
+    @Test
     void longListsArePagedAndSortedByTheNode() {
         IntStream.range(10, 62).forEach(i -> api.createTopic("many-" + i));
         browser.open("topics")
