@@ -49,7 +49,7 @@ final class HelpPage {
                         .filter(option -> !option.inherited() && !option.hidden())
                         .map(HelpPage::row));
         section(
-                "Options of all commands",
+                "Common options",
                 command.options().stream().filter(OptionSpec::inherited).map(HelpPage::row));
         Stream.of(command.usageMessage().footer()).forEach(this::paragraph);
         if (command.aliases().length > 0) {

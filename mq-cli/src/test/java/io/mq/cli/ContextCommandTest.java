@@ -61,6 +61,7 @@ class ContextCommandTest extends WithRecordingNode {
                 "cluster remove n1",
                 "topic delete t",
                 "topic shred t",
+                "message cancel t 1-0.3-0",
                 "group delete g",
                 "group seek g --to latest",
                 "user delete al",

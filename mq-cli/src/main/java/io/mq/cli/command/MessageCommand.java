@@ -124,7 +124,9 @@ public record MessageCommand(Call call) {
 
     @Command(name = "cancel", description = "Take back a message that is not due yet.")
     void cancel(@Parameters(paramLabel = "TOPIC") String topic, @Parameters(paramLabel = "SCHEDULE_ID") String id) {
-        call.rest().send("DELETE", Route.of("topics", topic, "scheduled", id), null);
-        call.done(Json.of("cancelled", id), "Cancelled.");
+        Route message = Route.of("topics", topic, "scheduled", id);
+        call.confirm("Cancel message %s of topic '%s'".formatted(id, topic));
+        call.rest().send("DELETE", message, null);
+        call.done(Json.of("cancelled", id), "Cancelled message %s of topic '%s'.".formatted(id, topic));
     }
 }
