@@ -17,7 +17,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Sends one client the overview again and again. It has a thread of its own, since a write waits for the client: one
- * that does not read holds up nobody else, and nothing piles up for it.
+ * that does not read holds up nobody else, and nothing piles up for it. {@link StalledReaders} ends that wait.
  */
 final class EventStream {
     private static final Logger LOG = System.getLogger(EventStream.class.getName());

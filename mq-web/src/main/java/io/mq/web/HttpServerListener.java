@@ -36,7 +36,7 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     @Inject
     private NodeTls tls;
 
-    private final HttpServerProbe[] probes = {new BarePercent(), new UnusedUpgrade()};
+    private final HttpServerProbe[] probes = {new BarePercent(), new UnusedUpgrade(), new StalledReaders()};
 
     @Override
     public void contextInitialized(ServletContextEvent event) {

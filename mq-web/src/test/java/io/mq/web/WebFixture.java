@@ -109,7 +109,7 @@ final class WebFixture implements AutoCloseable {
         server.getServerConfiguration()
                 .getMonitoringConfig()
                 .getWebServerConfig()
-                .addProbes(new BarePercent(), new UnusedUpgrade());
+                .addProbes(new BarePercent(), new UnusedUpgrade(), new StalledReaders());
         server.start();
     }
 
