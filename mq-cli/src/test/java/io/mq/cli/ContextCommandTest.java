@@ -64,11 +64,13 @@ class ContextCommandTest extends WithRecordingNode {
                 "message cancel t 1-0.3-0",
                 "group delete g",
                 "group seek g --to latest",
+                "group skip g t -m 0:1",
                 "user delete al",
                 "dead-letters discard g t --all"
             })
     void contextNeverRedirectsSilentlyWhatRemoves(String command) {
         String target = url + "/prod (context prod)";
+        answers = request -> "{\"changed\": 1}";
 
         assertThat(mq.onTerminal().run(command, "\n").failed(1)).contains(target + "? [y/N]");
         assertThat(asked).allMatch(request -> request.startsWith("GET") || request.contains("\"dryRun\":true"));

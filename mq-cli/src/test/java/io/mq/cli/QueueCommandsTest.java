@@ -3,6 +3,9 @@ package io.mq.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueCommandsTest extends WithRecordingNode {
 
@@ -18,6 +21,29 @@ class QueueCommandsTest extends WithRecordingNode {
                 .startsWith("POST /api/v1/topics/t/groups/g/discard ")
                 .contains("\"offset\":7", "\"state\":\"dead\"", "\"expected\":1")
                 .doesNotContain("dryRun");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            dead-letters list g t --cause rejected    | cause=rejected
+            dead-letters redrive g t --cause rejected | "cause":"rejected"
+            dead-letters discard g t --cause rejected | "cause":"rejected"
+            group list --kind queue --min-lag 5       | ackMode=QUEUE&minLag=5
+            topic list --search der                   | search=der
+            """)
+    void choiceIsPassedOnToTheNode(String line, String part) {
+        mq.run(line).ok();
+
+        assertThat(asked).isNotEmpty().allMatch(request -> request.contains(part));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"free", "skip"})
+    void messageThatIsLeftAsItWasIsAFailure(String verb) {
+        answers = request -> "{\"changed\": 1}";
+
+        assertThat(mq.run("group " + verb + " g t -m 0:1,0:2").failed(1)).contains("1 message left alone");
+        mq.run("group " + verb + " g t -m 0:1,0:1").ok();
     }
 
     @Test

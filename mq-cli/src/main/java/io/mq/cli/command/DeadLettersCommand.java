@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -30,28 +31,15 @@ public record DeadLettersCommand(Call call) {
 
     private static final Duration REDRIVE_CHECK = Duration.ofMillis(250);
 
-    static final class Queue {
-
-        @Parameters(index = "0", paramLabel = "GROUP")
-        private String group;
-
-        @Parameters(
-                index = "1",
-                paramLabel = "TOPIC",
-                arity = "0..1",
-                description = "Needed where the group reads several.")
-        private String topic;
-
-        Route route(Call call) {
-            topic = call.topicOf(group, topic);
-            return Route.of("topics", topic, "groups", group);
-        }
-    }
+    private static final String CAUSES = "rejected|attempts_exhausted|lease_expired";
 
     static final class Match {
 
         @Option(names = "--state", paramLabel = "dead|parked|delayed|blocked|leased", description = "Default: dead.")
         private String state;
+
+        @Option(names = "--cause", paramLabel = CAUSES, description = "Only those that have failed so.")
+        private String cause;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Only those with exactly this reason.")
         private String reason;
@@ -62,6 +50,7 @@ public record DeadLettersCommand(Call call) {
         Route messagesOf(Route queue) {
             return queue.below("messages")
                     .with("state", state)
+                    .with("cause", cause)
                     .with("reason", reason)
                     .with("search", search);
         }
@@ -76,6 +65,9 @@ public record DeadLettersCommand(Call call) {
                 description = "This one; may be given again.")
         private List<Place> places;
 
+        @Option(names = "--cause", paramLabel = CAUSES, description = "Those that have failed so.")
+        private String cause;
+
         @Option(names = "--reason", paramLabel = "TEXT", description = "Those with exactly this reason.")
         private String reason;
 
@@ -83,18 +75,19 @@ public record DeadLettersCommand(Call call) {
         private boolean isAll;
 
         long ways() {
-            return Stream.of(places != null, reason != null, isAll)
+            return Stream.of(places != null, cause != null || reason != null, isAll)
                     .filter(isGiven -> isGiven)
                     .count();
         }
 
         Json toJson() {
-            Values.require(ways() <= 1, "give only one of --message, --reason and --all");
+            Values.require(ways() <= 1, "give only one of --message, --cause or --reason, and --all");
             return Json.of(
                             "messages",
                             places == null
                                     ? null
                                     : places.stream().map(Place::toJson).toList())
+                    .with("cause", cause)
                     .with("reason", reason);
         }
     }
@@ -112,7 +105,8 @@ public record DeadLettersCommand(Call call) {
                     Long count) {
         if (group == null) {
             Values.require(
-                    match.state == null && match.reason == null && match.search == null, "name the group to look into");
+                    Stream.of(match.state, match.cause, match.reason, match.search).allMatch(Objects::isNull),
+                    "name the group to look into");
             call.list(
                     "queues",
                     call.rest().list(Route.of("dead-letters"), "queues"),
@@ -155,7 +149,7 @@ public record DeadLettersCommand(Call call) {
     }
 
     @Command(name = "reasons", description = "Count a group's dead letters by why they died.")
-    void reasons(@Mixin Queue queue) {
+    void reasons(@Mixin QueueOptions queue) {
         Json counted = call.rest().get(queue.route(call).below("reasons"));
         call.show(
                 counted,
@@ -164,18 +158,18 @@ public record DeadLettersCommand(Call call) {
     }
 
     @Command(name = "export", description = "Print them as lines of JSON, which 'mq publish --json' reads.")
-    void export(@Mixin Queue queue, @Mixin Match match) {
+    void export(@Mixin QueueOptions queue, @Mixin Match match) {
         call.rest()
                 .forEach(
                         match.messagesOf(queue.route(call)),
                         "messages",
                         Long.MAX_VALUE,
-                        letter -> call.shell().out().json(explained(queue.topic, letter, true)));
+                        letter -> call.shell().out().json(explained(queue.topic(), letter, true)));
     }
 
     @Command(name = "edit", description = "Give one another payload or headers, for this group.")
     void edit(
-            @Mixin Queue queue,
+            @Mixin QueueOptions queue,
             @Option(
                             names = {"--message", "-m"},
                             required = true,
@@ -198,7 +192,7 @@ public record DeadLettersCommand(Call call) {
                 .with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
         Json edited = call.rest()
                 .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
-        call.done(explained(queue.topic, edited, true), "Changed message " + place + "; a redrive delivers it.");
+        call.done(explained(queue.topic(), edited, true), "Changed message " + place + "; a redrive delivers it.");
     }
 
     @Command(
@@ -206,7 +200,7 @@ public record DeadLettersCommand(Call call) {
             aliases = {"retry", "requeue", "replay"},
             description = "Hand dead and parked messages to the group again, by default all.")
     void redrive(
-            @Mixin Queue queue,
+            @Mixin QueueOptions queue,
             @Mixin Choice choice,
             @Option(names = "--per-second", paramLabel = "N", description = "For each partition. Default: 1000.")
                     Integer perSecond,
@@ -244,7 +238,7 @@ public record DeadLettersCommand(Call call) {
             aliases = {"purge", "delete", "rm"},
             description = "Have the group give them up for good.")
     void discard(
-            @Mixin Queue queue,
+            @Mixin QueueOptions queue,
             @Mixin Choice choice,
             @Option(
                             names = "--state",
@@ -252,7 +246,7 @@ public record DeadLettersCommand(Call call) {
                             defaultValue = "dead",
                             description = "Default: dead.")
                     String state) {
-        Values.require(choice.ways() == 1, "say which: one of --message, --reason and --all");
+        Values.require(choice.ways() == 1, "say which: one of --message, --cause or --reason, and --all");
         Route route = queue.route(call);
         Json order = choice.toJson().with("state", state);
         long count = call.rest()
@@ -261,7 +255,7 @@ public record DeadLettersCommand(Call call) {
         if (choice.places != null && count < Set.copyOf(choice.places).size()) {
             throw ExitException.failed(whyNotAll(route, choice.places, state) + "; nothing was discarded");
         }
-        call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group));
+        call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
         // The node refuses where some have died or were redriven while the user thought it over.
         Json result = call.rest()
                 .send("POST", route.below("discard"), order.with("dryRun", null).with("expected", count));

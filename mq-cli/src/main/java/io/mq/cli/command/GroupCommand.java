@@ -5,6 +5,9 @@ import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
+import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,6 +83,26 @@ public record GroupCommand(Call call) {
         }
     }
 
+    static final class Named {
+
+        @Option(
+                names = {"--message", "-m"},
+                required = true,
+                split = ",",
+                paramLabel = "PARTITION:OFFSET",
+                description = "This one; may be given again.")
+        private List<Place> places;
+
+        long count() {
+            return places.stream().distinct().count();
+        }
+
+        Json toJson() {
+            return Json.of(
+                    "messages", places.stream().distinct().map(Place::toJson).toList());
+        }
+    }
+
     @Command(
             name = "list",
             aliases = {"ls", "report"},
@@ -91,8 +114,16 @@ public record GroupCommand(Call call) {
                             names = "--state",
                             paramLabel = "active|waiting|stuck|idle",
                             description = "Only those in this state.")
-                    String state) {
-        Route route = options.route("groups").with("topic", topic).with("state", state);
+                    String state,
+            @Option(names = "--kind", paramLabel = "log|queue", description = "Only those of this kind.") String kind,
+            @Option(names = "--min-lag", paramLabel = "N", description = "Only those so many messages behind, or more.")
+                    Long lagMin) {
+        Values.require(kind == null || kind.matches("(?i)log|queue"), "--kind is log or queue");
+        Route route = options.route("groups")
+                .with("topic", topic)
+                .with("state", state)
+                .with("ackMode", kind == null ? null : kind.toUpperCase(Locale.ROOT))
+                .with("minLag", lagMin);
         options.show(
                 call,
                 "groups",
@@ -226,6 +257,32 @@ public record GroupCommand(Call call) {
                 "offsetBefore",
                 "offset",
                 "endOffset");
+    }
+
+    @Command(
+            name = "free",
+            aliases = "deliver-now",
+            description = "Have a queue group deliver delayed or parked messages now.")
+    void free(@Mixin QueueOptions queue, @Mixin Named named) {
+        Json result = call.rest().send("POST", queue.route(call).below("free"), named.toJson());
+        tell(result, "Freed", named, "neither delayed nor parked");
+    }
+
+    @Command(name = "skip", description = "Have a queue group give up messages that no worker holds.")
+    void skip(@Mixin QueueOptions queue, @Mixin Named named) {
+        Route route = queue.route(call).below("skip");
+        call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
+        tell(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
+    }
+
+    /** Fails where the node has left some as they were. */
+    private void tell(Json result, String deed, Named named, String others) {
+        long changed = result.number("changed");
+        call.done(result, deed + " " + Units.count(changed, "message") + ".");
+        if (changed < named.count()) {
+            throw ExitException.failed("%s left alone, being %s; 'mq group why' tells the state of one"
+                    .formatted(Units.count(named.count() - changed, "message"), others));
+        }
     }
 
     @Command(name = "why", aliases = "explain", description = "Tell why a message is or is not delivered to a group.")

@@ -14,6 +14,9 @@ final class ListOptions {
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only those whose names begin so.")
     private String prefix;
 
+    @Option(names = "--search", paramLabel = "TEXT", description = "Only those with this in their names, in any case.")
+    private String search;
+
     @Option(names = "--sort", paramLabel = "COLUMN", description = "By a number, such as lag, largest first.")
     private String sort;
 
@@ -23,7 +26,10 @@ final class ListOptions {
     private boolean isNamesOnly;
 
     Route route(String collection) {
-        return Route.of(collection).with("prefix", prefix).with("sort", sort == null ? null : member(sort));
+        return Route.of(collection)
+                .with("prefix", prefix)
+                .with("search", search)
+                .with("sort", sort == null ? null : member(sort));
     }
 
     /** LAG_SECONDS of the table is lagSeconds. */
@@ -40,11 +46,14 @@ final class ListOptions {
             List<String> names = rows.stream().map(row -> row.text("name")).toList();
             call.show(Json.of(name, names), report -> report.lines(names));
         } else {
-            call.list(
-                    name,
-                    rows,
-                    (prefix == null ? "No " + name : "No name begins with '" + prefix + "'") + ". " + whereEmpty,
-                    columns);
+            call.list(name, rows, none(name) + ". " + whereEmpty, columns);
         }
+    }
+
+    private String none(String name) {
+        if (search != null) {
+            return "No such " + name;
+        }
+        return prefix == null ? "No " + name : "No name begins with '" + prefix + "'";
     }
 }

@@ -42,6 +42,9 @@ public record MessageCommand(Call call) {
                             description = "A time with its zone, or an age such as 90m.")
                     Instant since,
             @Option(names = "--until", paramLabel = "TIME", description = "Likewise.") Instant until,
+            @Option(names = "--from-offset", paramLabel = "N", description = "The lowest offset in each partition.")
+                    Long fromOffset,
+            @Option(names = "--to-offset", paramLabel = "N", description = "The highest.") Long toOffset,
             @Option(names = "--oldest", description = "Oldest first.") boolean isOldestFirst,
             @Option(
                             names = {"--count", "-n"},
@@ -54,6 +57,8 @@ public record MessageCommand(Call call) {
         Route query = match.route("messages")
                 .with("since", since)
                 .with("until", until)
+                .with("fromOffset", fromOffset)
+                .with("toOffset", toOffset)
                 .with("order", isOldestFirst ? "oldest" : null);
         List<Json> found = new ArrayList<>();
         AtomicLong scanned = new AtomicLong();

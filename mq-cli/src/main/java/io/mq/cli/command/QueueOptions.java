@@ -1,0 +1,28 @@
+package io.mq.cli.command;
+
+import io.mq.cli.node.Route;
+import picocli.CommandLine.Parameters;
+
+/** A queue group in one of its topics. */
+final class QueueOptions {
+
+    @Parameters(index = "0", paramLabel = "GROUP")
+    private String group;
+
+    @Parameters(index = "1", paramLabel = "TOPIC", arity = "0..1", description = "Needed where the group reads several.")
+    private String topic;
+
+    Route route(Call call) {
+        topic = call.topicOf(group, topic);
+        return Route.of("topics", topic, "groups", group);
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** Known once {@link #route} has been asked. */
+    String topic() {
+        return topic;
+    }
+}
