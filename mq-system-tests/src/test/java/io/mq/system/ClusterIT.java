@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
+import io.mq.cli.TestShell;
+import io.mq.cli.shell.Json;
 import io.mq.proto.Durability;
 import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
@@ -47,6 +49,22 @@ class ClusterIT {
         return read;
     }
 
+    /** A cluster refuses while it elects a leader. */
+    private static void drainAndResumeByCommand(TestShell mq, String nodeId) {
+        await().atMost(SOON)
+                .untilAsserted(() -> mq.run("cluster drain " + nodeId).ok());
+        await().atMost(SOON).untilAsserted(() -> assertThat(drained(mq)).containsExactly(nodeId));
+        mq.run("cluster resume " + nodeId).ok();
+        await().atMost(SOON).untilAsserted(() -> assertThat(drained(mq)).isEmpty());
+    }
+
+    private static List<String> drained(TestShell mq) {
+        return Json.parse(mq.run("cluster describe --json").ok()).orElseThrow().objects("nodes").stream()
+                .filter(node -> node.text("draining").equals("true"))
+                .map(node -> node.text("nodeId"))
+                .toList();
+    }
+
     @Test
     void singleNodeGrowsAndItsLossLosesNothing() throws Exception {
         try (ServerProcess single = ServerProcess.start(ServerOptions.in(directory.resolve("n0")));
@@ -55,11 +73,11 @@ class ClusterIT {
             assertThat(client.publish("orders", "before").getDurability()).isEqualTo(Durability.FSYNCED);
         }
         try (ClusterServers servers = new ClusterServers(directory)) {
-            growAndLoseNodes(servers);
+            growAndLoseNodes(servers, directory);
         }
     }
 
-    private static void growAndLoseNodes(ClusterServers servers) throws IOException {
+    private static void growAndLoseNodes(ClusterServers servers, Path home) throws IOException {
         ServerProcess first = servers.launch(0);
         awaitMember(first);
         ServerProcess second = servers.launch(1);
@@ -83,6 +101,7 @@ class ClusterIT {
         ServerProcess returned = servers.launch(0);
         awaitMember(returned);
         ClusterWalk.drainAndResume(returned.httpUrl(), "n0");
+        drainAndResumeByCommand(TestShell.in(home, second.httpUrl()), "n1");
         third.kill();
         try (TestClient survivor = new TestClient(second.grpcAddress())) {
             publishUntilTaken(survivor, "last");

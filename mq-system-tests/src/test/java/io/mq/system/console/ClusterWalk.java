@@ -1,6 +1,8 @@
 package io.mq.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.openqa.selenium.Keys.ENTER;
+import static org.openqa.selenium.Keys.ESCAPE;
 
 import io.mq.system.process.Login;
 import java.io.IOException;
@@ -29,7 +31,26 @@ public final class ClusterWalk {
             browser.sees("No messages yet");
 
             browser.press("Cluster").press("Resume " + nodeId).focus("Drain " + nodeId);
+            moveLeader(browser);
+            lookAtAddAndRemove(browser, nodeId);
             assertThat(browser.errors()).isEmpty();
         }
+    }
+
+    private static void moveLeader(Browser browser) throws IOException {
+        browser.press("Move leader of shard 0").sees("No data moves").check("move-leader");
+        String successor = (String) browser.run("return document.querySelector('dialog select').value");
+        browser.confirm("Move").sees(successor + " Ready Leads 1 shard");
+    }
+
+    /** The test goes on with all three nodes, so none is removed. */
+    private static void lookAtAddAndRemove(Browser browser, String nodeId) throws IOException {
+        browser.use(Look.NARROW_DARK).press("Add node").sees("--cluster-seeds").check("add-node");
+        browser.keys(ESCAPE).press("Remove " + nodeId).sees("goes on with 2 nodes, and stops when it loses one more");
+        browser.fill("Type %s to confirm".formatted(nodeId), "other")
+                .keys(ENTER)
+                .sees("That is another name")
+                .check("remove-node");
+        browser.keys(ESCAPE).seesNo("for good?").sees("Nodes 3 of 3");
     }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +102,7 @@ class ConsoleIT {
         "groups/billing, orders 1 1 0 0 0 1",
         "groups/billing/messages, coffee",
         "groups/billing/why?offset=1, Show the message",
+        "groups/billing/settings, Longest backoff",
         "dead-letters?group=billing, billing orders",
         "dead-letters/billing/orders?message=0:0, no such customer Rejected",
         "cluster, This node runs alone",
@@ -239,6 +241,30 @@ class ConsoleIT {
                 .sees("52 topics", "many-10")
                 .seesNo("many-61");
         browser.press("Topic").sees("many-61").seesNo("many-10").press("Next").sees("many-10");
+    }
+
+    @Test
+    void groupShowsItsMemberAndItsSettingsAreChanged() throws IOException {
+        api.createTopic("idle");
+        api.call("PUT", "groups/idlers", Map.of("ackMode", "QUEUE"));
+        CompletableFuture<JsonObject> waiting = CompletableFuture.supplyAsync(() -> api.call(
+                "POST", "topics/idle/groups/idlers/receive", Map.of("wait", "30s", "consumerId", "worker-1")));
+
+        browser.open("groups/idlers/members").sees("worker-1").checkInEachLook("group-members");
+        api.publish("idle", "work");
+        waiting.join();
+
+        browser.press("Settings").press("Edit settings").fill("Attempts", "7").check("group-edit-settings");
+        browser.keys(ENTER).sees("Attempts 7");
+    }
+
+    @Test
+    void quotaIsSetAndDeleted() throws IOException {
+        browser.open("access/users").press("Quotas").sees("No quotas yet").press("Add quota");
+        browser.fill("Name", "root").fill("Messages in/s", "50000").check("set-quota");
+        browser.keys(ENTER).sees("user:root", "50,000").checkInEachLook("access-quotas");
+
+        browser.press("Delete quota of user:root").press("Delete").sees("No quotas yet");
     }
 
     @Test
