@@ -105,7 +105,8 @@ public record DeadLettersCommand(Call call) {
                     Long count) {
         if (group == null) {
             Values.require(
-                    Stream.of(match.state, match.cause, match.reason, match.search).allMatch(Objects::isNull),
+                    Stream.of(match.state, match.cause, match.reason, match.search)
+                            .allMatch(Objects::isNull),
                     "name the group to look into");
             call.list(
                     "queues",

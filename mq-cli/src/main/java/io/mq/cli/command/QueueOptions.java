@@ -9,7 +9,11 @@ final class QueueOptions {
     @Parameters(index = "0", paramLabel = "GROUP")
     private String group;
 
-    @Parameters(index = "1", paramLabel = "TOPIC", arity = "0..1", description = "Needed where the group reads several.")
+    @Parameters(
+            index = "1",
+            paramLabel = "TOPIC",
+            arity = "0..1",
+            description = "Needed where the group reads several.")
     private String topic;
 
     Route route(Call call) {

@@ -151,7 +151,8 @@ public final class Searches {
         List<Findings.Hit> hits = new ArrayList<>(scan.hits());
         Collections.reverse(hits);
         long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;
-        return new Findings(hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()));
+        return new Findings(
+                hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()));
     }
 
     private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {

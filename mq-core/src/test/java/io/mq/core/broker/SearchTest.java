@@ -175,15 +175,15 @@ class SearchTest {
     @Test
     void tailThatIsCutShortSaysHowManyOlderMessagesItHasNotLookedAt() {
         publish(0, List.of(Records.record("hit")));
-        List<Record> hay = List.of(Records.record(" ".repeat(512 << 10)));
-        IntStream.range(0, 130).forEach(i -> publish(0, hay));
+        List<Record> hay = List.of(Records.record(" ".repeat(250 << 10)));
+        IntStream.range(0, 270).forEach(i -> publish(0, hay));
         publish(0, List.of(Records.record("hit")));
 
         Findings cutShort = broker.searches().tail(query("hit", 9, ""), 2, LONG).join();
         Findings whole = broker.searches().tail(query("hit", 9, ""), 1, LONG).join();
 
         assertThat(cutShort.hits()).hasSize(1);
-        assertThat(cutShort.unsearched()).isPositive().isEqualTo(132 - cutShort.scanned());
+        assertThat(cutShort.unsearched()).isPositive().isEqualTo(272 - cutShort.scanned());
         assertThat(whole.unsearched()).isZero();
     }
 

@@ -247,8 +247,8 @@ class ConsoleIT {
     void groupShowsItsMemberAndItsSettingsAreChanged() throws IOException {
         api.createTopic("idle");
         api.call("PUT", "groups/idlers", Map.of("ackMode", "QUEUE"));
-        CompletableFuture<JsonObject> waiting = CompletableFuture.supplyAsync(() -> api.call(
-                "POST", "topics/idle/groups/idlers/receive", Map.of("wait", "30s", "consumerId", "worker-1")));
+        CompletableFuture<JsonObject> waiting = CompletableFuture.supplyAsync(() ->
+                api.call("POST", "topics/idle/groups/idlers/receive", Map.of("wait", "30s", "consumerId", "worker-1")));
 
         browser.open("groups/idlers/members").sees("worker-1").checkInEachLook("group-members");
         api.publish("idle", "work");
