@@ -48,6 +48,8 @@ class QueueCommandsTest extends WithRecordingNode {
 
     @Test
     void editCanRemoveAHeaderAndNothingElse() {
+        answers = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";
+
         mq.run("dead-letters edit g t -m 7 --remove-header old").ok();
 
         assertThat(asked).singleElement().asString().contains("\"removeHeaders\":[\"old\"]");

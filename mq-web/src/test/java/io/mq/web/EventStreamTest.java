@@ -26,6 +26,11 @@ class EventStreamTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         node = new WebFixture(directory, Leadership.ALONE);
+        // Long names make the events large, so that the buffers are full sooner.
+        for (int i = 0; i < 5; i++) {
+            byte[] topic = "{\"name\": \"%s\"}".formatted(Integer.toString(i).repeat(240)).getBytes(US_ASCII);
+            new RawHttp(node.address()).send("POST", "/api/v1/topics", topic, "Content-Type: application/json");
+        }
     }
 
     @AfterEach
@@ -37,7 +42,7 @@ class EventStreamTest {
     }
 
     /** Reads no further than the status, with the smallest buffer that the kernel gives. */
-    private Socket openAndStall() throws IOException {
+    private void openAndStall() throws IOException {
         Socket client = new Socket();
         clients.add(client);
         client.setReceiveBufferSize(1);
@@ -45,7 +50,6 @@ class EventStreamTest {
         client.connect(node.address());
         client.getOutputStream().write("GET /api/v1/events HTTP/1.1\r\nHost: mq\r\n\r\n".getBytes(US_ASCII));
         assertThat(client.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
-        return client;
     }
 
     private RawHttp.Answer oneEvent() throws IOException {
