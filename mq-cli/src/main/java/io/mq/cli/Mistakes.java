@@ -1,5 +1,6 @@
 package io.mq.cli;
 
+import io.mq.cli.command.GroupCommand;
 import io.mq.cli.command.StatusCommand;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Spelling;
@@ -7,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -20,6 +23,15 @@ final class Mistakes {
     private static final String SERVER = "--server names a node's HTTP address";
     private static final String PEEK = "'mq message search TOPIC' shows messages without consuming them";
 
+    private static final String REPLICAS =
+            "a cluster keeps as many copies of each topic as its replication factor says";
+    private static final String BARE_NAME = "the group is an argument, as in 'mq group describe billing'";
+    private static final String ACKS = "--queue makes a group whose workers take and acknowledge single messages";
+    private static final String SUBJECTS = "a topic has one name; a group chooses among its messages with --filter";
+
+    /** How rabbitmqadmin names things. No topic or group has such a name. */
+    private static final Pattern ASSIGNED = Pattern.compile("(?:name|queue|exchange|routing_key)=(.*)");
+
     /** Words of kcat, Kafka's tools, nats and rabbitmqadmin for which mq has another way; some hold for one verb. */
     private static final Map<String, String> FOREIGN = Map.ofEntries(
             Map.entry("-P", "'mq publish TOPIC' publishes"),
@@ -31,8 +43,26 @@ final class Mistakes {
             Map.entry("--bootstrap-server", SERVER),
             Map.entry("--host", SERVER),
             Map.entry("--password", "others could read it there: use MQ_PASSWORD or --password-file"),
-            Map.entry("--subjects", "a topic has one name; a group chooses among its messages with --filter"),
-            Map.entry("--replicas", "a cluster keeps as many copies of each topic as its replication factor says"),
+            Map.entry("--subjects", SUBJECTS),
+            Map.entry("subjects", SUBJECTS),
+            Map.entry("exchanges", "messages go to topics, which 'mq topic list' shows; groups choose with --filter"),
+            Map.entry("--replicas", REPLICAS),
+            Map.entry("--replication-factor", REPLICAS),
+            Map.entry("--storage", "every topic is on disk; leave it out"),
+            Map.entry("--defaults", "what is left out has its default, and nothing is asked"),
+            Map.entry("--pull", ACKS),
+            Map.entry("--ack", ACKS),
+            Map.entry("create --wait", "--lease says how long a worker has to acknowledge"),
+            Map.entry("--headers-only", "--format '%h\\n' prints only the headers"),
+            Map.entry("consume -D", "--format '%s,' prints a comma behind each message"),
+            Map.entry("consume -u", "messages are printed as they come; leave it out"),
+            Map.entry("-Q", "'mq topic describe TOPIC' shows the offsets of each partition"),
+            Map.entry("describe --group", BARE_NAME),
+            Map.entry("seek --group", BARE_NAME),
+            Map.entry("delete --group", BARE_NAME),
+            Map.entry("seek --to-offset", "write --to OFFSET"),
+            Map.entry("seek --to-datetime", "write --to TIME, with its zone"),
+            Map.entry("seek --execute", "it moves the group unless --dry-run is given"),
             Map.entry("--max-bytes", "--retention-bytes bounds each partition"),
             Map.entry("publish --count", "'seq 100 | mq publish TOPIC' publishes many messages"),
             Map.entry("--last", "'mq tail TOPIC -n 1' begins with the last message"),
@@ -46,6 +76,12 @@ final class Mistakes {
             Map.entry("view", PEEK),
             Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
             Map.entry("get", PEEK),
+            Map.entry("rmm", "a topic loses no single message; 'mq group skip' has a queue group give one up"),
+            Map.entry("copy", "'mq consume FROM --exit --json | mq publish TO --json' copies messages"),
+            Map.entry("export", "'mq backup save TOPIC FILE' saves a topic, 'mq dead-letters export' dead letters"),
+            Map.entry("request", "there are no replies; publish to one topic, and consume the answer from another"),
+            Map.entry("connections", "'mq group describe GROUP' shows who is connected"),
+            Map.entry("nodes", "'mq cluster describe' shows the nodes"),
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' takes the next message"),
             Map.entry(
                     "purge",
@@ -62,6 +98,16 @@ final class Mistakes {
         unmatched(command).ifPresent(text -> {
             throw ExitException.wrongCall(text);
         });
+        command.positionalParameters().stream()
+                .filter(argument -> argument.paramLabel().matches("TOPIC|GROUP|NAME"))
+                .flatMap(argument -> argument.originalStringValues().stream())
+                .map(ASSIGNED::matcher)
+                .filter(Matcher::matches)
+                .findFirst()
+                .ifPresent(word -> {
+                    throw ExitException.wrongCall(
+                            "write '%s' for '%s'; %s".formatted(word.group(1), word.group(), usage(command)));
+                });
     }
 
     static ExitException explain(ParameterException e) {
@@ -92,7 +138,11 @@ final class Mistakes {
                             FOREIGN.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
-            return "'%s' is a word too many; %s".formatted(word, usage(command));
+            // nats names a stream before each consumer.
+            boolean isOfGroup = command.parent().userObject() instanceof GroupCommand
+                    && command.positionalParameters().size() == 1;
+            return "'%s' is a word too many%s; %s"
+                    .formatted(word, isOfGroup ? ", since a group is not tied to a topic" : "", usage(command));
         }
         return "'%s' has no command '%s'; %s"
                 .formatted(command.qualifiedName(), word, meant(command, word).orElse(help(command)));

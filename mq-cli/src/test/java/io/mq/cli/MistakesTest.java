@@ -37,6 +37,27 @@ class MistakesTest extends WithRecordingNode {
             list queues                      | 'mq group list'
             declare queue name=jobs          | a queue is a topic with a queue group
             purge queue name=jobs            | --to latest
+            topic create name=jobs           | write 'jobs' for 'name=jobs'
+            publish routing_key=t payload=x  | write 't' for
+            list consumers                   | 'mq group list'
+            list connections                 | 'mq group describe GROUP'
+            list exchanges                   | messages go to topics
+            list nodes                       | 'mq cluster describe'
+            export definitions.json          | mq backup save
+            request t hello                  | there are no replies
+            stream rmm t 1                   | no single message
+            stream copy a b                  | mq publish TO --json
+            stream subjects t                | a topic has one name
+            stream add t --storage file      | on disk
+            stream add t --replication-factor 1 | as many copies
+            consumer add t g --pull          | not tied to a topic
+            consumer add g --wait 10s        | --lease
+            sub t --headers-only             | --format '%h
+            consume t -D ,                   | --format '%s,'
+            consume t -u                     | as they come
+            -Q -t t:0:-1                     | 'mq topic describe TOPIC'
+            group describe --group g         | the group is an argument
+            group reset g --to-offset 0      | --to OFFSET
             status --password=hunter2        | has no option --password; others could read it
             consume t --from 2026-01-31      | a time with its zone
             consume t --count -1             | not a whole number

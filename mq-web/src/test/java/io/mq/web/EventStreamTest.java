@@ -28,7 +28,9 @@ class EventStreamTest {
         node = new WebFixture(directory, Leadership.ALONE);
         // Long names make the events large, so that the buffers are full sooner.
         for (int i = 0; i < 5; i++) {
-            byte[] topic = "{\"name\": \"%s\"}".formatted(Integer.toString(i).repeat(240)).getBytes(US_ASCII);
+            byte[] topic = "{\"name\": \"%s\"}"
+                    .formatted(Integer.toString(i).repeat(240))
+                    .getBytes(US_ASCII);
             new RawHttp(node.address()).send("POST", "/api/v1/topics", topic, "Content-Type: application/json");
         }
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "group",
-        aliases = {"groups", "consumer"},
+        aliases = {"groups", "consumer", "consumers"},
         description = "See how far consumer groups are; set them up, move and delete them.")
 public record GroupCommand(Call call) {
 

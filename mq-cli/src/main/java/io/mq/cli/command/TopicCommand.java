@@ -84,7 +84,7 @@ public record TopicCommand(Call call) {
 
     @Command(
             name = "describe",
-            aliases = {"info", "show"},
+            aliases = {"info", "show", "state"},
             description = "Show a topic's settings and partitions.")
     void describe(@Parameters(paramLabel = "TOPIC") String name) {
         Json topic = call.rest().get(Route.of("topics", name));

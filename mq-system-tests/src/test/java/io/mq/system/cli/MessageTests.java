@@ -129,10 +129,12 @@ abstract class MessageTests extends WithNode {
 
     @Test
     void createNeverChangesTheKindOfAGroup() {
+        run("topic create NAME").ok();
         run("group create NAME").ok();
         run("group create NAME --filter 'n = 1'").ok();
 
         assertThat(run("group create NAME --queue").failed(1)).contains("mq group alter " + name + " --queue");
+        assertThat(run("consume NAME --queue NAME -e").failed(1)).contains("read it with --group");
         assertThat(json("group describe NAME").text("ackMode")).isEqualTo("LOG");
 
         run("group alter NAME --queue").ok();
