@@ -125,7 +125,8 @@ public final class ConsumeCommand implements Runnable {
             throw ExitException.failed("topic '%s' has partitions 0 to %s".formatted(topic, partitions - 1));
         }
         Optional<Json> known = reading.group().flatMap(name -> call.rest().find(Route.of("groups", name)));
-        if (queue != null && known.filter(it -> it.text("ackMode").equals("LOG")).isPresent()) {
+        if (queue != null
+                && known.filter(it -> it.text("ackMode").equals("LOG")).isPresent()) {
             throw ExitException.failed(
                     "'%1$s' is a log group; read it with --group, or convert it for good with 'mq group alter %1$s --queue'"
                             .formatted(queue));

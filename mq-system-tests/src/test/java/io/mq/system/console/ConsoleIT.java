@@ -9,6 +9,9 @@ import static org.openqa.selenium.Keys.SPACE;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.grpc.ManagedChannel;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.Login;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
@@ -21,7 +24,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -46,14 +48,17 @@ class ConsoleIT {
     private static Path directory;
 
     private static ServerProcess server;
+    private static Login admin;
     private static Api api;
     private static Api stranger;
     private static Browser browser;
 
     @BeforeAll
     static void start() throws IOException {
-        ServerOptions options = ServerOptions.in(directory).with("mq.limits.message-bytes-max", "8MiB");
-        Login admin = SecuredDirectory.secure(options);
+        ServerOptions options = ServerOptions.in(directory)
+                .with("mq.limits.message-bytes-max", "8MiB")
+                .with("mq.limits.header-bytes-max", "4MiB");
+        admin = SecuredDirectory.secure(options);
         server = ServerProcess.start(options);
         api = new Api(server.httpUrl(), admin);
         stranger = new Api(server.httpUrl(), new Login(admin.authorities(), Optional.empty(), Optional.empty()));
@@ -224,10 +229,12 @@ class ConsoleIT {
     void tailThatIsCutShortLeadsToTheSearch() throws IOException {
         api.createTopic("haystack");
         api.publish("haystack", "old needle");
-        String hay = "x".repeat(7_500_000);
-        for (int i = 0; i < 9; i++) {
-            api.send("POST", "/api/v1/topics/haystack/messages", hay, "Content-Type", "application/octet-stream");
-        }
+        // Of all that ends a request, to have found 2 MiB is the quickest to bring about.
+        Map<String, String> headers = Map.of("hay", "x".repeat(2_200_000));
+        api.call(
+                "POST",
+                "topics/haystack/messages",
+                Map.of("payload", "new needle", "encoding", "utf8", "headers", headers));
 
         browser.open("topics/haystack/tail?text=needle").sees("cut short").check("tail-cut-short");
         browser.press("Search all messages").sees("old needle");
@@ -246,23 +253,30 @@ class ConsoleIT {
     @Test
     void groupShowsItsMemberAndItsSettingsAreChanged() throws IOException {
         api.createTopic("idle");
-        api.call("PUT", "groups/idlers", Map.of("ackMode", "QUEUE"));
-        CompletableFuture<JsonObject> waiting = CompletableFuture.supplyAsync(() ->
-                api.call("POST", "topics/idle/groups/idlers/receive", Map.of("wait", "30s", "consumerId", "worker-1")));
+        ManagedChannel channel = admin.channel(server.grpcAddress()).build();
+        try {
+            var unused = MessageQueueServiceGrpc.newBlockingStub(channel)
+                    .subscribe(SubscribeRequest.newBuilder()
+                            .setTopic("idle")
+                            .setConsumerGroup("idlers")
+                            .setConsumerId("worker-1")
+                            .build());
+            browser.open("groups/idlers/members").sees("worker-1").check("group-members");
+            browser.use(Look.NARROW_DARK).check("group-members");
+        } finally {
+            channel.shutdownNow();
+        }
 
-        browser.open("groups/idlers/members").sees("worker-1").checkInEachLook("group-members");
-        api.publish("idle", "work");
-        waiting.join();
-
-        browser.press("Settings").press("Edit settings").fill("Attempts", "7").check("group-edit-settings");
-        browser.keys(ENTER).sees("Attempts 7");
+        browser.press("Settings").press("Edit settings").fill("Filter", "n = 7").check("group-edit-settings");
+        browser.keys(ENTER).sees("Filter n = 7");
     }
 
     @Test
     void quotaIsSetAndDeleted() throws IOException {
         browser.open("access/users").press("Quotas").sees("No quotas yet").press("Add quota");
         browser.fill("Name", "root").fill("Messages in/s", "50000").check("set-quota");
-        browser.keys(ENTER).sees("user:root", "50,000").checkInEachLook("access-quotas");
+        browser.keys(ENTER).sees("user:root", "50,000").check("access-quotas");
+        browser.use(Look.NARROW_DARK).check("access-quotas");
 
         browser.press("Delete quota of user:root").press("Delete").sees("No quotas yet");
     }
