@@ -588,7 +588,7 @@ paths:
     post:
       operationId: discardMessages
       tags: [queues]
-      summary: "Give up all dead or parked messages, or those that have failed in one way"
+      summary: "Give up dead or parked messages: all, named ones, or those that have failed in one way"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -1990,6 +1990,7 @@ components:
       properties:
         payload: { type: string, description: "Stays where it is missing" }
         headers: { type: object, additionalProperties: { type: string }, description: "In the place of those of the same names" }
+        removeHeaders: { type: array, nullable: true, items: { type: string }, description: "Names of headers that go, before headers are set" }
         encoding: { $ref: '#/components/schemas/Encoding' }
     Selection:
       type: object
@@ -2336,6 +2337,7 @@ components:
         messages: { type: array, items: { $ref: '#/components/schemas/FoundMessage' } }
         scanned: { type: integer, format: int64, description: "Messages that this request has looked at" }
         remaining: { type: integer, format: int64, description: "Messages that have yet to be looked at" }
+        unsearched: { type: integer, format: int64, description: "Of a tail that was cut short before it had found last messages: the older ones that it has not looked at. A search does" }
         cursor: { type: string, description: "Missing at the end of a search" }
     FailureReason:
       type: object
@@ -2357,7 +2359,8 @@ components:
       type: object
       additionalProperties: false
       properties:
-        state: { type: string, enum: [dead, parked], description: "dead where it is missing" }
+        state: { type: string, enum: [dead, parked], description: "dead where it is missing; a message in another state is never given up" }
+        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Only among these, 1 to 1000" }
         cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only messages that have failed so" }
         reason: { type: string, description: "Only messages with exactly this reason; empty for those without one" }
         expected: { type: integer, format: int32, minimum: 0, description: "How many must match, or nothing is done" }

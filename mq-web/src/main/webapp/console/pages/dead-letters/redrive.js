@@ -21,16 +21,15 @@ export function Redrive({ queue, which, number }) {
         ${queue.group} gets ${which ? 'them' : 'its dead and its parked messages'} again, with all their attempts. No
         other group does.
       </p>
-      <${Field} name="perSecond" label="Messages per second and partition" placeholder="1000" inputmode="numeric" />
+      <${Field} name="perSecond" label="Messages per second" placeholder="1000" inputmode="numeric" />
     <//>`;
 }
 
 export function Discard({ queue, which, number }) {
   async function discard() {
-    // The node refuses where there are more by now than the user has agreed to.
-    const { changed } = await (which?.messages
-      ? api.post(`${queuePath(queue)}/skip`, which)
-      : api.post(`${queuePath(queue)}/discard`, { ...which, state: queue.state, expected: number }));
+    // The node refuses where there are more or fewer by now than the user has agreed to.
+    const request = { ...which, state: queue.state, expected: number };
+    const { changed } = await api.post(`${queuePath(queue)}/discard`, request);
     return `Discarded ${plural(changed, 'message')}`;
   }
   const what = plural(number, `${queue.state} message`);

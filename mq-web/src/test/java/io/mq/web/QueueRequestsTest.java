@@ -82,6 +82,36 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void discardOfNamedMessagesTakesOnlyThoseInItsState() {
+        publish(4);
+        settle(post("receive", "{'max': 4, 'wait': '10s'}"), "reject", "reject", "reject", "park");
+        post("redrive", "{'messages': [{'offset': 0}]}");
+        await().until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
+        String named = "'messages': [{'offset': 0}, {'offset': 1}, {'offset': 1}, {'offset': 3}]";
+
+        assertThat(call(400, "POST " + queue + "/discard", "{%s, 'expected': 2}".formatted(named)))
+                .contains("1 match");
+        assertThat(post("discard", "{%s, 'reason': 'other'}".formatted(named))).isEqualTo("{'changed':0}");
+        assertThat(post("discard", "{%s}".formatted(named))).isEqualTo("{'changed':1}");
+        assertThat(post("discard", "{%s, 'state': 'parked'}".formatted(named))).isEqualTo("{'changed':1}");
+
+        assertThat(get(group)).contains("'ready':1", "'dead':1", "'parked':0");
+    }
+
+    @Test
+    void editRemovesTheHeadersThatItNamesAndKeepsTheOthers() {
+        call(201, "POST " + topic + "/messages", "{'headers': {'kept': '1', 'tpyo': '2'}}");
+        settle(post("receive", "{'wait': '10s'}"), "park");
+
+        call(200, "PATCH " + queue + "/messages/0/0", "{'headers': {'typo': '2'}, 'removeHeaders': ['tpyo', 'none']}");
+        post("redrive", "{}");
+
+        assertThat(post("receive", "{'wait': '10s'}"))
+                .contains("'kept':'1'", "'typo':'2'")
+                .doesNotContain("tpyo");
+    }
+
+    @Test
     void exportWaitsWhereThatHelpsAndElseSaysThatItBrokeOff() throws IOException {
         Iterator<CompletableFuture<Listing>> pages = List.<CompletableFuture<Listing>>of(
                         CompletableFuture.completedFuture(new Listing(List.of(), "0-1")),
@@ -145,6 +175,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
             {"POST " + queue + "/settle", "{'results': [{'action': 'ack'}]}", "results[0].token"},
             {"POST " + queue + "/skip", "{'messages': [{'offset': 1}, null]}", "messages[1]"},
             {"POST " + queue + "/redrive", "{'messages': []}", "messages"},
+            {"POST " + queue + "/discard", "{'messages': []}", "messages"},
             {"GET " + queue + "/explain", "", "offset"},
             {"GET " + queue + "/export?state=done", "", "state"},
             {"PATCH " + group, "{'filter': 'a >'}", "filter"},

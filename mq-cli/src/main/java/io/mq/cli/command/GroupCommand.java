@@ -3,7 +3,11 @@ package io.mq.cli.command;
 import io.mq.cli.message.Place;
 import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
+import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -11,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "group",
-        aliases = {"groups", "consumer"},
+        aliases = {"groups", "consumer", "consumers"},
         description = "See how far consumer groups are; set them up, move and delete them.")
 public record GroupCommand(Call call) {
 
@@ -61,6 +65,11 @@ public record GroupCommand(Call call) {
         @Option(names = "--prefetch", paramLabel = "N", description = "Unsettled messages that a Subscribe holds.")
         private Integer prefetch;
 
+        /** A node makes a new group a queue group for any setting that only those have. */
+        boolean isForQueue() {
+            return !toJson().with("filter", null).names().isEmpty();
+        }
+
         Json toJson() {
             return Json.of("ackMode", isQueue ? "QUEUE" : null)
                     .with("filter", filter)
@@ -71,6 +80,26 @@ public record GroupCommand(Call call) {
                     .with("afterLastAttempt", afterLastAttempt)
                     .with("brakePercent", brakePercent)
                     .with("prefetch", prefetch);
+        }
+    }
+
+    static final class Named {
+
+        @Option(
+                names = {"--message", "-m"},
+                required = true,
+                split = ",",
+                paramLabel = "PARTITION:OFFSET",
+                description = "This one; may be given again.")
+        private List<Place> places;
+
+        long count() {
+            return places.stream().distinct().count();
+        }
+
+        Json toJson() {
+            return Json.of(
+                    "messages", places.stream().distinct().map(Place::toJson).toList());
         }
     }
 
@@ -85,8 +114,16 @@ public record GroupCommand(Call call) {
                             names = "--state",
                             paramLabel = "active|waiting|stuck|idle",
                             description = "Only those in this state.")
-                    String state) {
-        Route route = options.route("groups").with("topic", topic).with("state", state);
+                    String state,
+            @Option(names = "--kind", paramLabel = "log|queue", description = "Only those of this kind.") String kind,
+            @Option(names = "--min-lag", paramLabel = "N", description = "Only those so many messages behind, or more.")
+                    Long lagMin) {
+        Values.require(kind == null || kind.matches("(?i)log|queue"), "--kind is log or queue");
+        Route route = options.route("groups")
+                .with("topic", topic)
+                .with("state", state)
+                .with("ackMode", kind == null ? null : kind.toUpperCase(Locale.ROOT))
+                .with("minLag", lagMin);
         options.show(
                 call,
                 "groups",
@@ -142,9 +179,24 @@ public record GroupCommand(Call call) {
             aliases = {"add", "declare"},
             description = "Set a group up before its first member comes.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
-        call.done(
-                call.rest().send("PUT", Route.of("groups", name), settings.toJson()),
-                "Group '" + name + "' is set up.");
+        Route group = Route.of("groups", name);
+        // The same request would turn a log group that is there into a queue group, for good.
+        call.rest().find(group).ifPresent(known -> requireKind(name, known, settings.isForQueue()));
+        call.done(call.rest().send("PUT", group, settings.toJson()), "Group '" + name + "' is set up.");
+    }
+
+    private static void requireKind(String name, Json known, boolean isQueueWanted) {
+        boolean isQueue = known.text("ackMode").equals("QUEUE");
+        if (isQueueWanted && !isQueue) {
+            throw ExitException.failed(
+                    "'%1$s' is a log group; take another name, or convert it for good with 'mq group alter %1$s --queue'"
+                            .formatted(name));
+        }
+        if (isQueue && !isQueueWanted) {
+            throw ExitException.failed(
+                    "'%1$s' is a queue group; take another name, or change its settings with 'mq group alter %1$s'"
+                            .formatted(name));
+        }
     }
 
     @Command(
@@ -205,6 +257,32 @@ public record GroupCommand(Call call) {
                 "offsetBefore",
                 "offset",
                 "endOffset");
+    }
+
+    @Command(
+            name = "free",
+            aliases = "deliver-now",
+            description = "Have a queue group deliver delayed or parked messages now.")
+    void free(@Mixin QueueOptions queue, @Mixin Named named) {
+        Json result = call.rest().send("POST", queue.route(call).below("free"), named.toJson());
+        tell(result, "Freed", named, "neither delayed nor parked");
+    }
+
+    @Command(name = "skip", description = "Have a queue group give up messages that no worker holds.")
+    void skip(@Mixin QueueOptions queue, @Mixin Named named) {
+        Route route = queue.route(call).below("skip");
+        call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
+        tell(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
+    }
+
+    /** Fails where the node has left some as they were. */
+    private void tell(Json result, String deed, Named named, String others) {
+        long changed = result.number("changed");
+        call.done(result, deed + " " + Units.count(changed, "message") + ".");
+        if (changed < named.count()) {
+            throw ExitException.failed("%s left alone, being %s; 'mq group why' tells the state of one"
+                    .formatted(Units.count(named.count() - changed, "message"), others));
+        }
     }
 
     @Command(name = "why", aliases = "explain", description = "Tell why a message is or is not delivered to a group.")

@@ -13,6 +13,7 @@ import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,6 +74,11 @@ public final class QueueOperations {
         return settle(topic, group, messages, Verb.SKIP);
     }
 
+    /** Gives up those that are in this state, dead or parked, when their shard applies the command; answers how many. */
+    CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
+        return settle(topic, group, messages, state == DeliveryState.PARKED ? Verb.DISCARD_PARKED : Verb.DISCARD_DEAD);
+    }
+
     private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, Verb verb) {
         Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
         return context.upToDate(group, topicName)
@@ -101,13 +108,21 @@ public final class QueueOperations {
      *
      * @param payload empty where it stays
      * @param headers in the place of those of the same names
+     * @param removedHeaders their names; they go before the others are set
      */
     public CompletableFuture<ListedMessage> edit(
-            String topicName, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+            String topicName,
+            String group,
+            MessagePlace message,
+            Optional<ByteBuffer> payload,
+            List<Header> headers,
+            Set<String> removedHeaders) {
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> edit(topic, group, message, record -> {
-                    Record edited =
-                            new Record(record.key(), payload.orElse(record.payload()), record.headers()).with(headers);
+                    List<Header> kept = record.headers().stream()
+                            .filter(header -> !removedHeaders.contains(header.name()))
+                            .toList();
+                    Record edited = new Record(record.key(), payload.orElse(record.payload()), kept).with(headers);
                     context.host().requirePublishable(topic, edited);
                     return edited;
                 }));

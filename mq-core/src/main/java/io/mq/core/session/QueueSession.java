@@ -8,6 +8,7 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.Explanation;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -135,10 +137,15 @@ public final class QueueSession {
 
     /** The group takes the new content for the topic's, so its author has to be one who may publish there. */
     public CompletableFuture<ListedMessage> edit(
-            String topic, String group, MessagePlace message, Optional<ByteBuffer> payload, List<Header> headers) {
+            String topic,
+            String group,
+            MessagePlace message,
+            Optional<ByteBuffer> payload,
+            List<Header> headers,
+            Set<String> removedHeaders) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        return move("edit", topic, group, queue -> queue.edit(topic, group, message, payload, headers));
+        return move("edit", topic, group, queue -> queue.edit(topic, group, message, payload, headers, removedHeaders));
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {
@@ -162,19 +169,11 @@ public final class QueueSession {
     }
 
     /** As {@link Triage#discard}. */
-    public CompletableFuture<Integer> discard(
-            String topic,
-            String group,
-            DeliveryState state,
-            FailureFilter filter,
-            Optional<Integer> expected,
-            boolean isDryRun) {
-        requireSightOf(filter, topic);
+    public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
+        requireSightOf(request.filter(), topic);
         requireMover(topic, group);
         Triage triage = broker.queues().operations().triage(topic, group);
-        return isDryRun
-                ? triage.discard(state, filter, expected, true)
-                : audited("discard", group, () -> triage.discard(state, filter, expected, false));
+        return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
     }
 
     /** A reason may quote its message, and a count would confirm a guess at it. */

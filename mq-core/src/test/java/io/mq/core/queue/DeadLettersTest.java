@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -93,7 +94,7 @@ class DeadLettersTest extends QueueFixture {
         settle(receive(1), Action.REJECT);
 
         queues().operations()
-                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes("right")), List.of())
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes("right")), List.of(), Set.of())
                 .join();
         fixture.restart();
 
@@ -106,7 +107,7 @@ class DeadLettersTest extends QueueFixture {
 
     private void edit(String payload) {
         queues().operations()
-                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes(payload)), List.of())
+                .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.of(Records.bytes(payload)), List.of(), Set.of())
                 .join();
     }
 
@@ -187,6 +188,20 @@ class DeadLettersTest extends QueueFixture {
 
         awaitCount(DeliveryState.DEAD, 0);
         await().until(() -> logStart(LETTERS) == 1 && kept().start() == kept().end());
+    }
+
+    @Test
+    void letterThatIsRedrivenBetweenItsSelectionAndItsDiscardStays() {
+        publish(record("healthy"));
+        settle(receive(1), Action.REJECT);
+        List<MessagePlace> selected = List.of(new MessagePlace(0, 0));
+        redrive(RedriveRequest.Action.START);
+
+        assertThat(queues().operations()
+                        .discard(TOPIC, GROUP, selected, DeliveryState.DEAD)
+                        .join())
+                .isZero();
+        assertThat(texts(receive(1))).containsExactly("healthy");
     }
 
     @Test

@@ -88,6 +88,15 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
+    void tailSaysWhereItsLookBackWasCutShort() {
+        topicWith("old\n");
+        run("publish NAME", "x".repeat(3_000_000)).ok();
+
+        assertThat(run("tail NAME -e").failed(0)).contains("1 older message", "mq message search");
+        assertThat(run("tail NAME -e -n 1").failed(0)).isEmpty();
+    }
+
+    @Test
     void badLineLeavesAFileUnpublishedAndAPipePublishedUpToIt() throws IOException {
         String lines = "{\"payload\": {\"id\": 1.50}}\r\n\r\n{\"paylaod\": 2}\r\n{\"payload\": 3}\r\n";
         Files.writeString(file("lines"), lines);
@@ -116,6 +125,21 @@ abstract class MessageTests extends WithNode {
 
         assertThat(run("publish NAMEs text").failed(1)).contains("the nearest is '" + name + "'");
         assertThat(run("group seek NAMEs NAME --to 0").failed(1)).contains("there is no group");
+    }
+
+    @Test
+    void createNeverChangesTheKindOfAGroup() {
+        run("topic create NAME").ok();
+        run("group create NAME").ok();
+        run("group create NAME --filter 'n = 1'").ok();
+
+        assertThat(run("group create NAME --queue").failed(1)).contains("mq group alter " + name + " --queue");
+        assertThat(run("consume NAME --queue NAME -e").failed(1)).contains("read it with --group");
+        assertThat(json("group describe NAME").text("ackMode")).isEqualTo("LOG");
+
+        run("group alter NAME --queue").ok();
+        run("group create NAME --max-attempts 2").ok();
+        assertThat(run("group create NAME").failed(1)).contains("is a queue group");
     }
 
     @ParameterizedTest

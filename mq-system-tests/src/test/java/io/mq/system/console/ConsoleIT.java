@@ -9,6 +9,9 @@ import static org.openqa.selenium.Keys.SPACE;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.grpc.ManagedChannel;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.Login;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
@@ -45,14 +48,17 @@ class ConsoleIT {
     private static Path directory;
 
     private static ServerProcess server;
+    private static Login admin;
     private static Api api;
     private static Api stranger;
     private static Browser browser;
 
     @BeforeAll
     static void start() throws IOException {
-        ServerOptions options = ServerOptions.in(directory).with("mq.limits.message-bytes-max", "8MiB");
-        Login admin = SecuredDirectory.secure(options);
+        ServerOptions options = ServerOptions.in(directory)
+                .with("mq.limits.message-bytes-max", "8MiB")
+                .with("mq.limits.header-bytes-max", "4MiB");
+        admin = SecuredDirectory.secure(options);
         server = ServerProcess.start(options);
         api = new Api(server.httpUrl(), admin);
         stranger = new Api(server.httpUrl(), new Login(admin.authorities(), Optional.empty(), Optional.empty()));
@@ -101,6 +107,7 @@ class ConsoleIT {
         "groups/billing, orders 1 1 0 0 0 1",
         "groups/billing/messages, coffee",
         "groups/billing/why?offset=1, Show the message",
+        "groups/billing/settings, Longest backoff",
         "dead-letters?group=billing, billing orders",
         "dead-letters/billing/orders?message=0:0, no such customer Rejected",
         "cluster, This node runs alone",
@@ -161,7 +168,11 @@ class ConsoleIT {
     void oneDeadLetterIsEditedAndRedrivenAndTheOthersAreDiscarded(Look look) throws IOException {
         String name = "jobs-" + look;
         api.createTopic(name);
-        api.publish(name, "tpyo", "spam", "spam");
+        api.call(
+                "POST",
+                "topics/" + name + "/messages",
+                Map.of("payload", "tpyo", "headers", Map.of("form", "ada"), "encoding", "utf8"));
+        api.publish(name, "spam", "spam");
         List.of("misspelled", "unwanted", "unwanted").forEach(reason -> api.reject(name, name, reason));
 
         browser.use(look).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
@@ -170,6 +181,7 @@ class ConsoleIT {
                 .press("0:0")
                 .press("Edit")
                 .fill("Payload", "typo")
+                .fill("Name of header 1", "from")
                 .press("Save");
         browser.sees("Before it was edited").press("Close the message").seesNo("Before it was edited");
         browser.focus("Select 0:0")
@@ -178,12 +190,29 @@ class ConsoleIT {
                 .sees("Redrive 1 message?")
                 .check("redrive");
         browser.press("Redrive").sees("Finished: 1 redriven", "Dead (2)");
-        assertThat(api.receive(name, name).get("payload").getAsString()).isEqualTo("typo");
+        JsonObject redriven = api.receive(name, name);
+        assertThat(redriven.get("payload").getAsString()).isEqualTo("typo");
+        assertThat(redriven.getAsJsonObject("headers").keySet()).containsExactly("from");
 
         browser.press("Discard all")
                 .sees("Discard 2 dead messages?")
                 .press("Discard 2")
                 .sees("No dead messages");
+    }
+
+    @Test
+    void letterThatSomebodyRedrivesMeanwhileIsNotDiscarded() {
+        api.createTopic("raced");
+        api.publish("raced", "healthy");
+        api.reject("raced", "raced", "outage");
+        browser.open("dead-letters/raced/raced?message=0:0")
+                .press("Discard this message")
+                .sees("Discard 1 dead message?");
+
+        api.call("POST", "topics/raced/groups/raced/redrive", Map.of());
+
+        browser.press("Discard 1").sees("nothing was discarded").keys(ESCAPE);
+        assertThat(api.receive("raced", "raced").get("payload").getAsString()).isEqualTo("healthy");
     }
 
     @Test
@@ -197,6 +226,21 @@ class ConsoleIT {
     }
 
     @Test
+    void tailThatIsCutShortLeadsToTheSearch() throws IOException {
+        api.createTopic("haystack");
+        api.publish("haystack", "old needle");
+        // Of all that ends a request, to have found 2 MiB is the quickest to bring about.
+        Map<String, String> headers = Map.of("hay", "x".repeat(2_200_000));
+        api.call(
+                "POST",
+                "topics/haystack/messages",
+                Map.of("payload", "new needle", "encoding", "utf8", "headers", headers));
+
+        browser.open("topics/haystack/tail?text=needle").sees("cut short").check("tail-cut-short");
+        browser.press("Search all messages").sees("old needle");
+    }
+
+    @Test
     void longListsArePagedAndSortedByTheNode() {
         IntStream.range(10, 62).forEach(i -> api.createTopic("many-" + i));
         browser.open("topics")
@@ -204,6 +248,37 @@ class ConsoleIT {
                 .sees("52 topics", "many-10")
                 .seesNo("many-61");
         browser.press("Topic").sees("many-61").seesNo("many-10").press("Next").sees("many-10");
+    }
+
+    @Test
+    void groupShowsItsMemberAndItsSettingsAreChanged() throws IOException {
+        api.createTopic("idle");
+        ManagedChannel channel = admin.channel(server.grpcAddress()).build();
+        try {
+            var unused = MessageQueueServiceGrpc.newBlockingStub(channel)
+                    .subscribe(SubscribeRequest.newBuilder()
+                            .setTopic("idle")
+                            .setConsumerGroup("idlers")
+                            .setConsumerId("worker-1")
+                            .build());
+            browser.open("groups/idlers/members").sees("worker-1").check("group-members");
+            browser.use(Look.NARROW_DARK).check("group-members");
+        } finally {
+            channel.shutdownNow();
+        }
+
+        browser.press("Settings").press("Edit settings").fill("Filter", "n = 7").check("group-edit-settings");
+        browser.keys(ENTER).sees("Filter n = 7");
+    }
+
+    @Test
+    void quotaIsSetAndDeleted() throws IOException {
+        browser.open("access/users").press("Quotas").sees("No quotas yet").press("Add quota");
+        browser.fill("Name", "root").fill("Messages in/s", "50000").check("set-quota");
+        browser.keys(ENTER).sees("user:root", "50,000").check("access-quotas");
+        browser.use(Look.NARROW_DARK).check("access-quotas");
+
+        browser.press("Delete quota of user:root").press("Delete").sees("No quotas yet");
     }
 
     @Test
