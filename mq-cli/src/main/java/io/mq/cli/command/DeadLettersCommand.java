@@ -203,7 +203,10 @@ public record DeadLettersCommand(Call call) {
     void redrive(
             @Mixin QueueOptions queue,
             @Mixin Choice choice,
-            @Option(names = "--per-second", paramLabel = "N", description = "Of all partitions together. Default: 1000.")
+            @Option(
+                            names = "--per-second",
+                            paramLabel = "N",
+                            description = "Of all partitions together. Default: 1000.")
                     Integer perSecond,
             @Option(
                             names = "--action",

@@ -27,6 +27,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Sample;
+import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.RedriveRequest;
@@ -572,7 +573,15 @@ class SessionsTest {
                     () -> queues.free(topic, "g", first).join(),
                     () -> queues.skip(topic, "g", first).join(),
                     () -> queues.redrive(topic, "g", FailureFilter.ANY, 1).join(),
-                    () -> queues.discard(topic, "g", DeliveryState.DEAD, FailureFilter.ANY, Optional.empty(), true)
+                    () -> queues.discard(
+                                    topic,
+                                    "g",
+                                    new DiscardRequest(
+                                            DeliveryState.DEAD,
+                                            FailureFilter.ANY,
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            true))
                             .join());
             calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, call));
             for (RedriveRequest.Action action : RedriveRequest.Action.values()) {
