@@ -213,20 +213,27 @@ class EncryptionIT {
                     client.createTopic("secrets", 1);
                     return true;
                 });
-                client.publish("secrets", "before");
             }
+            List<String> published = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
                 running.get(i).terminate();
                 assertThat(running.get(i).awaitExit(Duration.ofSeconds(30))).isPresent();
+                // While a node is away nothing is encrypted, and the last of these is in the logs' open files.
+                try (TestClient client = new TestClient(
+                        running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
+                    published.add(publish(client, 100 + i));
+                }
                 servers.set(i, KEY_FILE, keyFile.toString());
+                servers.set(i, "mq.checkpoint.interval", "2s");
                 running.set(i, servers.launch(i));
                 awaitMember(running.get(i));
             }
             for (ServerProcess server : running) {
                 awaitEncryption(server);
             }
+            soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                    .untilAsserted(() -> assertThat(filesWithMarker(directory)).isEmpty());
 
-            List<String> published = new ArrayList<>(List.of("before"));
             try (TestClient client = new TestClient(running.get(1).grpcAddress())) {
                 for (int i = 0; i < 20; i++) {
                     published.add(publish(client, i));

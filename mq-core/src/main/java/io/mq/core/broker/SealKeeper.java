@@ -2,11 +2,13 @@ package io.mq.core.broker;
 
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.Levels;
+import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.RaftLog;
 import io.mq.core.message.TopicKey;
 import io.mq.core.seal.Keyring;
 import java.io.IOException;
@@ -94,7 +96,10 @@ final class SealKeeper {
     private void keep(Shard shard, long masterKeyId) {
         if (!uses(shard, masterKeyId)) {
             if (isKnownToAll.test(masterKeyId)) {
-                logged(shard, use(shard, masterKeyId));
+                boolean hasPlain = shard.state().keys().masterKeyId().isEmpty()
+                        && !shards.catalog().state().isNew();
+                CompletableFuture<Long> used = use(shard, masterKeyId);
+                logged(shard, hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
             }
             return;
         }
@@ -120,6 +125,19 @@ final class SealKeeper {
                     Keyring.name(masterKeyId));
             return before;
         });
+    }
+
+    /**
+     * Fills the replicated log's file that has the last messages in plain text, so that the next checkpoint has it deleted. Where
+     * this leader fails meanwhile, the next one begins another file anyway.
+     */
+    private static CompletableFuture<Boolean> fillLogFile(Shard shard) {
+        CompletableFuture<Boolean> filled = CompletableFuture.completedFuture(true);
+        // One after the other, as entries of their own: a file ends between two entries.
+        for (int bytes = 0; bytes <= RaftLog.FILE_BYTES_MAX; bytes += PaddingCommand.BYTES) {
+            filled = filled.thenCompose(before -> shard.journal().submit(new PaddingCommand()));
+        }
+        return filled;
     }
 
     private CompletableFuture<Boolean> wrapAnew(Shard shard, TopicKey key, long masterKeyId) {

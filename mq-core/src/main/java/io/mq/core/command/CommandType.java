@@ -39,6 +39,7 @@ public enum CommandType {
     SEALED_APPEND(30, Levels.SECURITY, AppendCommand.class, AppendCommand::read),
     ADD_TOPIC_KEY(31, Levels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),
     USE_MASTER_KEY(32, Levels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
+    PADDING(33, Levels.SECURITY, PaddingCommand.class, PaddingCommand::read),
     ASSIGN_PARTITION(40, Levels.GENERATIONS, AssignPartitionCommand.class, AssignPartitionCommand::read),
     COMMIT_IN_GENERATION(41, Levels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
     PUT_PLACED_TOPIC(42, Levels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),

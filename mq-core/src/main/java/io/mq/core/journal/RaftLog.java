@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
  */
 public interface RaftLog extends Closeable {
 
+    /** A log begins another file after so many bytes at the latest, and deletes whole files only. */
+    int FILE_BYTES_MAX = 1 << 20;
+
     /** Opens the log. */
     interface Opener {
 

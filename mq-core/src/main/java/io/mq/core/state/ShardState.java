@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.StateMachine;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
@@ -69,7 +70,7 @@ public final class ShardState implements StateMachine {
                 groups,
                 new Placements(level)));
         parts.forEach(part -> part.addRules(rules));
-        rules.on(BarrierCommand.class, barrier -> true);
+        rules.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
         rules.requireComplete();
     }
 

@@ -77,6 +77,7 @@ class CommandCodecTest {
                 new PutTopicCommand(new Topic(9, "ü", 5, FULL_CONFIG, 4096, TIME, 1)),
                 new AdoptProducerCommand(-1, 3, 7, TIME),
                 new BarrierCommand(),
+                new PaddingCommand(),
                 new RaiseLevelCommand(2),
                 new PutAccessEntryCommand(ALICE.toEntry(), Expected.NOTHING),
                 new DeleteAccessEntryCommand(ALICE.toEntry().key()),

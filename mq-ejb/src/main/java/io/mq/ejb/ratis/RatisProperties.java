@@ -1,5 +1,6 @@
 package io.mq.ejb.ratis;
 
+import io.mq.core.journal.RaftLog;
 import io.mq.ejb.ratisfixes.MendedRpc;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ final class RatisProperties {
      * The size of the newest files of all logs together. The engine keeps them in memory: with 4 MiB of small entries, each
      * garbage collection would copy many objects that live for half a minute, and the old generation would fill with them.
      */
-    private static final int FILES_BYTES = 1 << 20;
+    private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
 
     /** How many files the engine keeps in memory besides: as much as is on its way to followers under full load. */
     private static final int CACHED_FILES = 8;
