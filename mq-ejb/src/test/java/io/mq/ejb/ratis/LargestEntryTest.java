@@ -26,6 +26,9 @@ class LargestEntryTest {
 
     private static final int OVERHEAD_BYTES = 5;
 
+    /** All replicas have their copies of the largest entries in one heap, whose collection stops them for a second or two. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
+
     @TempDir
     private Path directory;
 
@@ -43,7 +46,7 @@ class LargestEntryTest {
 
     @Test
     void reachesTheOthersAndOneThatWasAway() throws IOException {
-        try (ReplicaGroup group = ReplicaGroup.startPassingOn(directory, permitting(LARGEST))) {
+        try (ReplicaGroup group = ReplicaGroup.startPassingOn(directory, permitting(LARGEST), ELECTION_TIMEOUT)) {
             Replica leader = group.leader();
             Replica away = group.othersThan(leader).get(0);
             group.stop(away);

@@ -179,8 +179,9 @@ final class ReplicaGroup implements Closeable {
     }
 
     /** Members of this one pass what is submitted to them on to the one that leads. */
-    static ReplicaGroup startPassingOn(Path directory, RaftJournalConfig config) throws IOException {
-        return start(directory, List.of("a", "b", "c"), Optional.empty(), ELECTION_TIMEOUT, config, true);
+    static ReplicaGroup startPassingOn(Path directory, RaftJournalConfig config, Duration electionTimeout)
+            throws IOException {
+        return start(directory, List.of("a", "b", "c"), Optional.empty(), electionTimeout, config, true);
     }
 
     private static ReplicaGroup start(
