@@ -280,10 +280,24 @@
         </configuration>
         <executions>
           <execution>
+            <id>in-pairs</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>shares-machine</groups>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <excludedGroups>shares-machine</excludedGroups>
+            </configuration>
           </execution>
         </executions>
       </plugin>

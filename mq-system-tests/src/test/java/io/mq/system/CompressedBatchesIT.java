@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic that has compressed batches validated, on the real server with the libraries that it brings. */
+@SharesMachine
 class CompressedBatchesIT {
 
     private static final String TOPIC = "validated";

@@ -18,6 +18,7 @@ import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that is really full: a small file system of its own, which only root can mount. */
+@SharesMachine
 class DiskFullIT {
 
     private static final int DISK_FULL = 8;
@@ -81,12 +83,8 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
-            // A fast producer is stopped before the mark, and would be let in again a moment later.
-            Files.write(
-                    disk.resolve("ballast"),
-                    new byte
-                            [Math.toIntExact(
-                                    Math.max(0, Files.getFileStore(disk).getUsableSpace() - (25 << 20)))]);
+            // A fast producer is stopped before the mark, and the next checkpoints give journal files back.
+            await().during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.calls()
@@ -114,6 +112,13 @@ class DiskFullIT {
                     .untilAsserted(() ->
                             assertThat(client.publish("t", PAYLOAD).getOffset()).isEqualTo(stored));
         }
+    }
+
+    /** Answers how many bytes it took to leave no more than these free. */
+    private int fillUpTo(int freeBytes) throws IOException {
+        int bytes = Math.toIntExact(Math.max(0, Files.getFileStore(disk).getUsableSpace() - freeBytes));
+        Files.write(disk.resolve("ballast"), new byte[bytes], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        return bytes;
     }
 
     @Test

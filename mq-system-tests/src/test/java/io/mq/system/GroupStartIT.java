@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What arrives for a group is sent to it, whatever becomes of the member and the server that were to have it. */
+@SharesMachine
 class GroupStartIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that stops tells no HTTP client that there is nothing: clients would believe it. */
+@SharesMachine
 class HttpStopIT {
 
     private static final int NO_ANSWER = 0;

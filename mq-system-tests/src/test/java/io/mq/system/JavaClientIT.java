@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * mq's own Java client against the real server, which is killed, stopped and paused under it. A start takes longer than a
  * test, so they share a server as long as it lives; each has topics and groups of its own.
  */
+@SharesMachine
 class JavaClientIT {
 
     private static final Duration POLL = Duration.ofMillis(200);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server is killed at random under load. {@code ./mq chaos} is the same for more rounds. */
+@SharesMachine
 class KillIT {
 
     private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 5);

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code /openapi} says is what the server does: each operation is called as it is described, and answers so. */
+@SharesMachine
 class OpenApiIT {
 
     private static final String JSON = "application/json";

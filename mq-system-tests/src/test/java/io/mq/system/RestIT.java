@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The REST interface, from outside, on one server with small limits. */
+@SharesMachine
 class RestIT {
 
     private static final int MESSAGE_BYTES_MAX = 100_000;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole server keeps the contract of requests, also where its parts would answer before the resources do. */
+@SharesMachine
 class RestRequestsIT extends RequestsContract {
 
     private static final byte[] NO_BODY = {};

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What keeps a node from starting is one line on the error output, an exit status of its own, and no change on disk. */
+@SharesMachine
 class StartIT {
 
     private static final int BAD_CONFIGURATION = 2;

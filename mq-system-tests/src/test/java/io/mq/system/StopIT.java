@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SIGTERM: what was begun is finished, subscribers are told, and the next start has nothing to make up for. */
+@SharesMachine
 class StopIT {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);

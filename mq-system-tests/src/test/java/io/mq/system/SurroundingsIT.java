@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files, names and variables as people have them. */
+@SharesMachine
 class SurroundingsIT {
 
     @TempDir
