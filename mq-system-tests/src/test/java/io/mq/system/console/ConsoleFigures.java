@@ -24,9 +24,9 @@ import org.openqa.selenium.chrome.ChromeDriver;
  */
 class ConsoleFigures {
 
-    private static final int TOPICS = Integer.getInteger("topics", 10);
-    private static final int GROUPS = Integer.getInteger("groups", 4);
-    private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("seconds", 30));
+    private static final int TOPICS = Integer.getInteger("mq.figures.topics", 10);
+    private static final int GROUPS = Integer.getInteger("mq.figures.groups", 4);
+    private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("mq.figures.seconds", 30));
     private static final int LOADS = 7;
 
     /** Requests at a time, which share their waits for the disk. */
