@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import javax.management.JMException;
+import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
 
 /**
@@ -25,8 +26,8 @@ final class BootCompilation {
                             "compilerDirectivesAdd",
                             new Object[] {new String[] {'"' + directives.toString() + '"'}},
                             new String[] {String[].class.getName()});
-        } catch (JMException e) {
-            // Virtual machines other than HotSpot have no such directives, and start as fast as they do.
+        } catch (JMException | JMRuntimeException e) {
+            // Other virtual machines have no such directives, and HotSpot takes no path with a quote. The start is slower then.
             return;
         }
     }
