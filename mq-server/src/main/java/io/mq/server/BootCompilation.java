@@ -27,7 +27,8 @@ final class BootCompilation {
                             new Object[] {new String[] {'"' + directives.toString() + '"'}},
                             new String[] {String[].class.getName()});
         } catch (JMException | JMRuntimeException e) {
-            // Other virtual machines have no such directives, and HotSpot takes no path with a quote. The start is slower then.
+            // Other virtual machines have no such directives, and HotSpot takes no path with a quote. The start is
+            // slower then.
             return;
         }
     }
