@@ -103,7 +103,7 @@ final class RuntimeDirectory implements Closeable {
 
     /** For the application server's domain: empty, whatever a start that was cut off has left. */
     Path domain() throws IOException {
-        // Version 0.2.0 keeps the application here, which is in the domain.
+        // Version 0.2.0 leaves a copy of the EAR here, whose room the domain needs.
         Files.deleteIfExists(root.resolve("mq.ear"));
         Path domain = root.resolve("domain");
         PrivateFiles.deleteTree(domain);
