@@ -153,10 +153,10 @@ final class ShardUpkeep {
         Optional<NodeAddresses> leader = status.leader().isEmpty()
                 ? Optional.empty()
                 : addressesOf(status.leader().get(), status.term(), members);
-        if (status.leader().isEmpty()) {
+        if (status.leader().isEmpty() && !status.voters().isEmpty()) {
             problem = "this node knows of no leader: fewer than a majority of %s are there, or they are voting"
                     .formatted(nodes(status));
-        } else if (!status.replicas().contains(self.peerId())) {
+        } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node takes over what its cluster has, before it becomes a member";
         } else {
             isUpToDate = isUpToDate || seat.replica().isUpToDate();
