@@ -218,9 +218,11 @@ class EncryptionIT {
             for (int i = 0; i < ClusterServers.SIZE; i++) {
                 running.get(i).terminate();
                 assertThat(running.get(i).awaitExit(Duration.ofSeconds(30))).isPresent();
-                // While a node is away nothing is encrypted, and the last of these is in the logs' open files.
+                // While a node is away nothing is encrypted, and the last of these are in the logs' open files: a large
+                // one, a small one.
                 try (TestClient client = new TestClient(
                         running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
+                    published.add(publish(client, 109 + 10 * i));
                     published.add(publish(client, 100 + i));
                 }
                 servers.set(i, KEY_FILE, keyFile.toString());

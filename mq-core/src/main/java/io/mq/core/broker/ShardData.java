@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.checkpoint.IncomingSnapshot;
+import io.mq.core.command.Levels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -39,6 +40,7 @@ public final class ShardData implements Closeable {
     private final CheckpointStore store;
     private final LogStorage storage;
     private final RecoverySummary recovery;
+    private final Keyring keyring;
 
     /**
      * What it runs on.
@@ -61,13 +63,15 @@ public final class ShardData implements Closeable {
             Checkpointer checkpointer,
             CheckpointStore store,
             LogStorage storage,
-            RecoverySummary recovery) {
+            RecoverySummary recovery,
+            Keyring keyring) {
         this.state = state;
         this.journal = journal;
         this.checkpointer = checkpointer;
         this.store = store;
         this.storage = storage;
         this.recovery = recovery;
+        this.keyring = keyring;
     }
 
     /**
@@ -126,7 +130,7 @@ public final class ShardData implements Closeable {
         Journal journal = journals.open(replay.applied(), state);
         RecoverySummary recovery = new RecoverySummary(
                 replay.commands(), replay.bytes(), platform.nanoClock().getAsLong() - startNanos);
-        return new ShardData(state, journal, checkpointer, store, storage, recovery);
+        return new ShardData(state, journal, checkpointer, store, storage, recovery, platform.keyring());
     }
 
     private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
@@ -151,6 +155,16 @@ public final class ShardData implements Closeable {
 
     public RecoverySummary recovery() {
         return recovery;
+    }
+
+    /**
+     * Whether a replicated log may keep payloads in files that it uses again. A version to which the node may go back could not
+     * read them, and plain text would stay in them after an encryption that is about to begin. Any thread may ask.
+     */
+    public boolean mayKeepPayloadsApart() {
+        boolean isEncryptionAhead =
+                keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
+        return state.featureLevel() >= Levels.PAYLOADS && !isEncryptionAhead;
     }
 
     /** @return false where the disk is full */

@@ -25,8 +25,11 @@ public final class Levels {
     /** Nodes keep queue groups, filters, scheduled messages and times to live. */
     public static final int QUEUES = 6;
 
+    /** Nodes keep the payloads of their replicated logs' larger entries in files apart. */
+    public static final int PAYLOADS = 7;
+
     /** The newest that this version of mq knows. */
-    public static final int NEWEST = QUEUES;
+    public static final int NEWEST = PAYLOADS;
 
     private Levels() {}
 }

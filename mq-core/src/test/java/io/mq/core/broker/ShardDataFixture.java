@@ -62,18 +62,27 @@ public final class ShardDataFixture implements AutoCloseable {
     }
 
     public static ShardDataFixture open(Disk disk, CheckpointStore store, JournalConfig journal, int openFilesMax) {
-        return open(disk, 0, store, journal, openFilesMax);
+        return open(disk, 0, store, journal, openFilesMax, noKeys());
     }
 
     /** A new shard of this number, on a disk of its own. */
     static ShardDataFixture ofShard(int shard) {
-        return open(new SimulatedDisk(), shard, new InMemoryCheckpointStore(), JOURNAL, 64);
+        return open(new SimulatedDisk(), shard, new InMemoryCheckpointStore(), JOURNAL, 64, noKeys());
+    }
+
+    /** A new shard of a node that was given master keys. */
+    static ShardDataFixture with(Keyring keyring) {
+        return open(new SimulatedDisk(), 0, new InMemoryCheckpointStore(), JOURNAL, 64, keyring);
+    }
+
+    private static Keyring noKeys() {
+        return new Keyring(List.of(), new Random());
     }
 
     private static ShardDataFixture open(
-            Disk disk, int shard, CheckpointStore store, JournalConfig journal, int openFilesMax) {
+            Disk disk, int shard, CheckpointStore store, JournalConfig journal, int openFilesMax, Keyring keyring) {
         DataDirectory directory = DataDirectory.open(disk, ROOT, () -> "n1", NOW);
-        ShardData.Platform platform = platform(disk);
+        ShardData.Platform platform = platform(disk, keyring);
         JournalSource journals =
                 new FileJournalSource(journal, platform, directory.shard(shard).journal(), JournalListener.NONE);
         return open(new ShardDataConfig(journal, openFilesMax, 0), platform, directory, shard, store, journals);
@@ -82,17 +91,12 @@ public final class ShardDataFixture implements AutoCloseable {
     /** With a journal from elsewhere. */
     public static ShardDataFixture open(Disk disk, CheckpointStore store, JournalSource journals) {
         DataDirectory directory = DataDirectory.open(disk, ROOT, () -> "n1", NOW);
-        return open(new ShardDataConfig(JOURNAL, 64, 0), platform(disk), directory, 0, store, journals);
+        return open(new ShardDataConfig(JOURNAL, 64, 0), platform(disk, noKeys()), directory, 0, store, journals);
     }
 
-    private static ShardData.Platform platform(Disk disk) {
+    private static ShardData.Platform platform(Disk disk, Keyring keyring) {
         return new ShardData.Platform(
-                disk,
-                Thread::new,
-                Runnable::run,
-                System::nanoTime,
-                new Random(PROCESSES.incrementAndGet()),
-                new Keyring(List.of(), new Random()));
+                disk, Thread::new, Runnable::run, System::nanoTime, new Random(PROCESSES.incrementAndGet()), keyring);
     }
 
     private static ShardDataFixture open(

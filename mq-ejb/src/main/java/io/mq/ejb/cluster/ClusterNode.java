@@ -123,8 +123,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
         ShardReplica replica = new ShardReplica(ratis, Integer.toString(shard));
         replicas.add(replica);
-        ReplicaLinks links =
-                new ReplicaLinks(replica, () -> peers, () -> seats.get(shard).fetcher(), snapshots, this::tickSoon);
+        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> seats.get(shard), snapshots, this::tickSoon);
         Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }

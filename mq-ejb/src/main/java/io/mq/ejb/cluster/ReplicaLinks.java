@@ -21,27 +21,32 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     private final ShardReplica replica;
     private final Supplier<Peers> peers;
-    private final Supplier<SnapshotFetcher> fetcher;
+    private final Supplier<ShardSeat> seat;
     private final Executor snapshots;
     private final Runnable onChange;
 
     /**
      * @param peers gives null until the node is connected to the others
-     * @param fetcher is asked when there is something to fetch
+     * @param seat is asked once the log is open
      * @param snapshots may wait for the disk and for other nodes for long
      * @param onChange must not wait
      */
     ReplicaLinks(
             ShardReplica replica,
             Supplier<Peers> peers,
-            Supplier<SnapshotFetcher> fetcher,
+            Supplier<ShardSeat> seat,
             Executor snapshots,
             Runnable onChange) {
         this.replica = replica;
         this.peers = peers;
-        this.fetcher = fetcher;
+        this.seat = seat;
         this.snapshots = snapshots;
         this.onChange = onChange;
+    }
+
+    @Override
+    public boolean mayKeepPayloadsApart() {
+        return seat.get().data().mayKeepPayloadsApart();
     }
 
     @Override
@@ -64,6 +69,6 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     @Override
     public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica target) {
-        return fetcher.get().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
+        return seat.get().fetcher().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -108,6 +109,11 @@ final class LogFiles {
             }
             disk.forceDirectory(current);
         }
+    }
+
+    /** The index of the first entry in one log's files; empty where there are none. */
+    OptionalLong firstIndex(Path current) throws IOException {
+        return segments(current).stream().mapToLong(Segment::first).min();
     }
 
     private long lastIndex(Segment segment) throws IOException {

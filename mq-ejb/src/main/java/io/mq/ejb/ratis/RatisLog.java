@@ -156,13 +156,14 @@ final class RatisLog implements RaftLog {
             Division division = node.server().getDivision(node.group(shard));
             // A log that has yet to be filled, or is being closed, has nothing to forget.
             if (division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
+                File current = division.getRaftStorage().getStorageDir().getCurrentDir();
+                EntryContents contents = stateMachine.contents();
                 long forgettable = retention.release(
-                        through.index(),
-                        ShardReplica.matching(division),
-                        bytesOf(division) + stateMachine.largeBytes());
+                        through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes());
                 // Not by way of a snapshot: the engine takes none where nothing was applied since the last checkpoint.
-                var unused = division.getRaftLog().purge(forgettable);
-                stateMachine.forgotten(division.getRaftLog());
+                var unused = division.getRaftLog()
+                        .purge(forgettable)
+                        .thenRun(() -> contents.forget(division.getRaftLog(), current.toPath(), through.index()));
             }
         } catch (IOException | IllegalStateException e) {
             LOG.log(Level.DEBUG, "The log was closed meanwhile", e);
@@ -170,8 +171,8 @@ final class RatisLog implements RaftLog {
     }
 
     /** What the engine's files have on the disk; one that is deleted meanwhile counts as none. */
-    private static long bytesOf(Division division) {
-        File[] files = division.getRaftStorage().getStorageDir().getCurrentDir().listFiles();
+    private static long bytesIn(File current) {
+        File[] files = current.listFiles();
         return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
     }
 
@@ -188,6 +189,7 @@ final class RatisLog implements RaftLog {
     public void close() {
         closing();
         closeDivision();
+        stateMachine.contents().close();
     }
 
     /** Says that nothing opens this log again. */

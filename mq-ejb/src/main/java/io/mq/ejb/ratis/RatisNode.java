@@ -89,17 +89,15 @@ public final class RatisNode implements Closeable {
         return replica -> {
             Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
             SentProposals sent = new SentProposals();
-            LargeEntries large =
-                    LargeEntries.open(disk, config.directory().resolve("large").resolve(shard));
+            EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeForce, replica::fail);
             ReplicaStateMachine machine = new ReplicaStateMachine(
                     new Surroundings(
                             replica,
                             events,
                             sent,
                             route.filter(ProposalRoute::carriesMessages).isPresent(),
-                            beforeForce,
                             terms,
-                            large),
+                            contents),
                     position);
             RatisLog log = new RatisLog(this, shard, machine, sent, route);
             if (logs.putIfAbsent(shard, log) != null) {

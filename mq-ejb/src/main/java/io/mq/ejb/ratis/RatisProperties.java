@@ -87,6 +87,8 @@ final class RatisProperties {
         Log.setSegmentCacheNumMax(properties, CACHED_FILES);
         Log.setSegmentCacheSizeMax(
                 properties, SizeInBytes.valueOf(Math.max(2 * FILE_BYTES_MIN, CACHED_FILES * FILES_BYTES / shards)));
+        // The engine would keep payloads in memory for as long as the file that has their entries.
+        Log.StateMachineData.setCachingEnabled(properties, true);
         // By default, the engine logs each commit as an entry of its own, which is written, forced and sent, for nodes
         // without a majority to know what was committed. Here such nodes answer nobody.
         Log.setLogMetadataEnabled(properties, false);

@@ -7,6 +7,7 @@ import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog.Replica;
 import io.mq.ejb.ratisfixes.Followed;
 import io.mq.ejb.ratisfixes.LargeContents;
+import io.mq.ejb.ratisfixes.Payloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -43,7 +44,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 
 /** Hands what the engine has committed to a replica, and the replica's position to the engine. */
-final class ReplicaStateMachine extends BaseStateMachine implements Followed, LargeContents.Owner {
+final class ReplicaStateMachine extends BaseStateMachine implements Followed, LargeContents.Owner, Payloads.Keeper {
 
     /**
      * What stays the same however often the log is opened.
@@ -51,18 +52,16 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
      * @param events is told what becomes of the log
      * @param sent what this node has proposed to leaders elsewhere
      * @param isAwaitedElsewhere whether somebody may wait at another node for what is committed
-     * @param log is asked before each force of the log's files
      * @param termsFile where the terms of the log's entries are kept
-     * @param large where the content of entries is kept that the engine's files do not take
+     * @param contents of the log's entries
      */
     record Surroundings(
             Replica replica,
             ShardEvents events,
             SentProposals sent,
             boolean isAwaitedElsewhere,
-            DataApi log,
             Path termsFile,
-            LargeEntries large) {}
+            EntryContents contents) {}
 
     private static final Logger LOG = System.getLogger(ReplicaStateMachine.class.getName());
 
@@ -123,7 +122,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
                         () -> {
                             super.initialize(server, group, storage);
                             prepare(storage);
-                            around.large.keepFrom(EntryLimits.inFiles(server.getProperties()));
+                            around.contents.large().keepFrom(EntryLimits.inFiles(server.getProperties()));
                         },
                         IOException.class);
     }
@@ -146,19 +145,29 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     @Override
     public DataApi data() {
-        return around.log;
+        return around.contents;
     }
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         Message message = request.getMessage();
-        return TransactionContext.newBuilder()
+        ByteString content = message.getContent();
+        TransactionContext.Builder transaction = TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
-                .setLogData(around.large.keepProposed(
-                        request.getClientId().toByteString(), request.getCallId(), message.getContent()))
-                .setStateMachineContext(message)
-                .build();
+                .setStateMachineContext(message);
+        if (Payloads.isWorthKeepingApart(content) && isKeepingPayloads()) {
+            transaction.setLogData(Payloads.ballast(content)).setStateMachineData(content);
+        } else {
+            ByteString client = request.getClientId().toByteString();
+            transaction.setLogData(around.contents.large().keepProposed(client, request.getCallId(), content));
+        }
+        return transaction.build();
+    }
+
+    @Override
+    public boolean isKeepingPayloads() {
+        return around.events.mayKeepPayloadsApart();
     }
 
     @Override
@@ -167,9 +176,11 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
             message.appended();
         }
         // The engine holds the log's lock, and appends the entry next.
-        around.large.appended(
-                transaction.getStateMachineLogEntry(),
-                () -> division().getRaftLog().getNextIndex());
+        around.contents
+                .large()
+                .appended(
+                        transaction.getStateMachineLogEntry(),
+                        () -> division().getRaftLog().getNextIndex());
         return transaction;
     }
 
@@ -207,7 +218,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     private ByteBuffer contentOf(LogEntryProto entry) {
         try {
-            return proposalOf(around.large.content(entry));
+            return proposalOf(around.contents.of(entry));
         } catch (IOException e) {
             around.replica.fail(e);
             throw new UncheckedIOException(e);
@@ -221,13 +232,13 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     @Override
     public LargeContents largeContents() {
-        return around.large;
+        return around.contents.large();
     }
 
     /** Says that the log has not taken what was proposed. */
     void refused(ClientId client, long call) {
         try {
-            around.large.refused(client.toByteString(), call);
+            around.contents.large().refused(client.toByteString(), call);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "A large entry that was refused stays on the disk until this node is restarted", e);
         }
@@ -261,14 +272,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         around.replica.fail(cause);
     }
 
-    /** What the entries have on the disk that are not in the engine's files. */
-    long largeBytes() throws IOException {
-        return around.large.bytes();
-    }
-
-    /** Says that the log has forgotten entries. */
-    void forgotten(RaftLog log) throws IOException {
-        around.large.forget(log.getStartIndex(), log.getNextIndex() - 1);
+    EntryContents contents() {
+        return around.contents;
     }
 
     /** Says that a checkpoint holds everything up to this position. */

@@ -4,7 +4,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.journal.RaftLog.Replica;
 import java.util.concurrent.CompletableFuture;
 
-/** What a shard's log tells the node that keeps a replica, on threads of the engine: nothing here may wait. */
+/** What a shard's log tells and asks the node that keeps a replica, on threads of the engine: nothing here may wait. */
 public interface ShardEvents {
 
     /** Ignores what it is told, and has no snapshots to fetch. */
@@ -19,6 +19,11 @@ public interface ShardEvents {
             return CompletableFuture.failedFuture(new UnsupportedOperationException("nobody fetches snapshots here"));
         }
     };
+
+    /** Whether what the log takes next may be written to a {@link PayloadLog}. */
+    default boolean mayKeepPayloadsApart() {
+        return true;
+    }
 
     /** Another replica leads, or this one has begun or ceased to, or there are other replicas. */
     void changed();

@@ -18,6 +18,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
@@ -116,9 +117,7 @@ final class AppendsInTurn {
             return engine.appendEntriesAsync(sent);
         }
         Division replica = replica(sent.getServerRequest());
-        AppendEntriesRequestProto request = replica.getStateMachine() instanceof LargeContents.Owner owner
-                ? owner.largeContents().keep(sent)
-                : sent;
+        AppendEntriesRequestProto request = asLogged(sent, replica.getStateMachine());
         if (request.getEntriesCount() == 0) {
             // Whoever has sent a piece waits for the answer to entries, and not to a heartbeat.
             return engine.appendEntriesAsync(request)
@@ -134,6 +133,14 @@ final class AppendsInTurn {
             var whenWritten = CompletableFuture.allOf(before).whenCompleteAsync((done, failure) -> standInLine(append));
         }
         return append.reply;
+    }
+
+    private static AppendEntriesRequestProto asLogged(AppendEntriesRequestProto sent, StateMachine replica)
+            throws IOException {
+        AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
+                ? owner.largeContents().keep(sent)
+                : sent;
+        return replica instanceof Payloads.Keeper keeper && keeper.isKeepingPayloads() ? Payloads.apart(rest) : rest;
     }
 
     /**

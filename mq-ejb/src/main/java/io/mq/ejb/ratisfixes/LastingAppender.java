@@ -110,10 +110,11 @@ final class LastingAppender extends GrpcLogAppender {
             return request;
         }
         firstSent = Math.min(firstSent, request.getEntries(0).getIndex());
+        AppendEntriesRequestProto whole = Payloads.whole(request);
         try {
             return getServer().getStateMachine() instanceof LargeContents.Owner owner
-                    ? pieces.next(request, owner.largeContents())
-                    : request;
+                    ? pieces.next(whole, owner.largeContents())
+                    : whole;
         } catch (IOException e) {
             throw new RaftLogIOException("an entry cannot be read: %s".formatted(e.getMessage()), e);
         }

@@ -5,6 +5,7 @@ import static io.mq.core.journal.RecordingStateMachine.command;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.ejb.ratis.ReplicaGroup.Replica;
+import io.mq.ejb.ratisfixes.Payloads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ final class FireProducer extends Thread {
 
     private static final int AT_ONCE_MAX = 8;
     private static final int IDLE_MILLIS = 20;
+
+    /** So few have their payloads apart, since the machines remember all of them. */
+    private static final int LARGE_ONE_IN = 30;
 
     /** Far longer than it takes an isolated leader to give up. */
     private static final int ANSWER_SECONDS_MAX = 40;
@@ -80,7 +84,8 @@ final class FireProducer extends Thread {
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         int count = 1 + random.nextInt(AT_ONCE_MAX);
         for (int i = 0; i < count; i++) {
-            String text = "%s:%d".formatted(producer, number++);
+            int filler = random.nextInt(LARGE_ONE_IN) == 0 ? Payloads.BYTES_MIN : 0;
+            String text = "%s:%d".formatted(producer, number++) + " ".repeat(filler);
             CompletableFuture<Boolean> answer = target.journal().submit(command(text));
             answers.add(answer.handle((value, failure) -> note(text, failure))
                     .completeOnTimeout(null, ANSWER_SECONDS_MAX, TimeUnit.SECONDS)

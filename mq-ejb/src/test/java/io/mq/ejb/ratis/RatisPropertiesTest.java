@@ -36,6 +36,12 @@ class RatisPropertiesTest {
         assertThat(Log.forceSyncNum(properties)).isPositive();
     }
 
+    /** Or a power cut could leave an entry without it. */
+    @Test
+    void noEntryIsWrittenBeforeItsPayloadIsForced() {
+        assertThat(Log.StateMachineData.sync(properties)).isTrue();
+    }
+
     /** Or a node with many of them would need a heap of its own for each. */
     @Test
     void shardsShareWhatLogsKeepInMemory() {
