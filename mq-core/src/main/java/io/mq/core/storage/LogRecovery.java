@@ -115,5 +115,9 @@ final class LogRecovery {
         for (long base : leftovers) {
             LogSegment.sealed(storage.files(), directory, base, 0).delete();
         }
+        if (!leftovers.isEmpty()) {
+            // One that came back after a power cut might pass for a segment, once the log has grown beyond its offset.
+            storage.disk().forceDirectory(directory);
+        }
     }
 }

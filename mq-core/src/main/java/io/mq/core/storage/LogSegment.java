@@ -31,8 +31,11 @@ final class LogSegment {
     /** Bytes that readers may read. Only grows. */
     private volatile int size;
 
-    /** Owned by the writer. Bytes in the file. Invariant: size <= written <= reserved. */
-    private int written;
+    /** Changed by the writer. Bytes in the file. Invariant: size <= written <= reserved. */
+    private volatile int written;
+
+    /** So many bytes of the file are on disk, if not more. */
+    private volatile int forced;
 
     /** Owned by the writer. Bytes that have been given a place, whether or not they are written yet. */
     private int reserved;
@@ -61,6 +64,7 @@ final class LogSegment {
         this.written = size;
         this.reserved = size;
         // What a checkpoint knows of is forced, its name included.
+        this.forced = size;
         this.isNameForced = size > 0;
         this.growing = growing;
     }
@@ -169,9 +173,14 @@ final class LogSegment {
 
     /** Puts what is written on disk; the file's name only if {@link #isNameForced}. */
     void forceBatches() throws IOException {
+        int end = written;
+        if (end == forced) {
+            return;
+        }
         try (OpenFiles.Lease lease = files.acquire(file)) {
             lease.force();
         }
+        forced = end;
     }
 
     boolean isNameForced() {

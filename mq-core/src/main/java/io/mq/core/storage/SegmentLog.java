@@ -217,16 +217,16 @@ public final class SegmentLog {
         for (LogSegment segment : written) {
             segment.forceBatches();
         }
-        if (!written.stream().allMatch(LogSegment::isNameForced)) {
-            forceNames(written);
-        }
+        forceNames(written);
         storage.files().requireNoFailedForce();
         return batches;
     }
 
-    private void forceNames(List<LogSegment> created) throws IOException {
-        storage.disk().forceDirectory(directory);
-        created.forEach(LogSegment::nameForced);
+    private void forceNames(List<LogSegment> written) throws IOException {
+        if (!written.stream().allMatch(LogSegment::isNameForced)) {
+            storage.disk().forceDirectory(directory);
+            written.forEach(LogSegment::nameForced);
+        }
     }
 
     private void createDirectory() throws IOException {
@@ -427,9 +427,7 @@ public final class SegmentLog {
                 // Given up and deleted meanwhile.
             }
         }
-        if (!written.isEmpty()) {
-            forceNames(written);
-        }
+        forceNames(written);
         storage.files().requireNoFailedForce();
     }
 

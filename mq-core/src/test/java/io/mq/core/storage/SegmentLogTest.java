@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Seeds;
+import io.mq.core.file.SimulatedDisk.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -323,5 +324,22 @@ class SegmentLogTest {
                 .allSatisfy(file -> assertThat(fixture.disk().durableContent(file))
                         .hasValueSatisfying(durable ->
                                 assertThat(durable).isEqualTo(fixture.disk().content(file))));
+    }
+
+    /** A checkpoint of a thousand partitions would wait for the disk two thousand times. */
+    @Test
+    void forcePassesOverWhatIsOnDisk() throws IOException {
+        fixture.append(1).forced();
+        List<Operation> operations = new ArrayList<>();
+        fixture.disk().setHook((operation, path) -> operations.add(operation));
+
+        fixture.append(1).forced();
+        fixture.append(TIME, "placed");
+        assertThat(log.forceIntoSegment(1)).hasSize(1);
+        log.reveal();
+        fixture.forced();
+
+        assertThat(operations).filteredOn(Operation.FORCE::equals).hasSize(2);
+        assertThat(operations).doesNotContain(Operation.FORCE_DIRECTORY);
     }
 }

@@ -52,6 +52,15 @@ class SegmentRecoveryTest {
         assertThat(found.append(60).payloads()).isEqualTo(expected(0, 80));
     }
 
+    /** A later checkpoint would take them for segments of the log. */
+    @Test
+    void deletedSegmentsDoNotComeBackAfterAPowerCut() throws Exception {
+        LogState checkpoint = fixture.append(20).forced();
+        fixture.append(60).forced();
+        SimulatedDisk after = fixture.recovered(checkpoint).disk().afterPowerCut(Survival.NOTHING, new Random(1));
+        assertThat(LogFixture.open(after, checkpoint).files(".log")).containsExactly(segment(0), segment(16));
+    }
+
     @Test
     void tornRestBehindTheCheckpointIsCutOffWhateverItIs() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
