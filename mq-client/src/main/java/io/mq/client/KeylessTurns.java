@@ -23,6 +23,7 @@ final class KeylessTurns {
     private final AtomicInteger turn = new AtomicInteger(-1);
     private final AtomicLong bytesLeftOfTurn = new AtomicLong();
 
+    /** @param batchBytesMax what the messages of a batch may have together */
     KeylessTurns(LongSupplier unconfirmedBytes, IntSupplier batchBytesMax) {
         this.unconfirmedBytes = unconfirmedBytes;
         this.batchBytesMax = batchBytesMax;

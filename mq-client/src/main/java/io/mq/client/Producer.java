@@ -58,7 +58,7 @@ public final class Producer implements AutoCloseable {
         this.config = config;
         this.budget = budget;
         this.lanes = lanes;
-        this.keyless = new KeylessTurns(budget::taken, lanes::batchBytesMax);
+        this.keyless = new KeylessTurns(budget::taken, () -> lanes.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }
