@@ -120,8 +120,10 @@ public final class NioDisk implements Disk {
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        FileStore store = Files.getFileStore(directory);
-        return store.getUsableSpace();
+        // To find the file store is to read the table of all mounts. The older call needs none, but answers a failure
+        // with 0.
+        long bytes = directory.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
     /**
