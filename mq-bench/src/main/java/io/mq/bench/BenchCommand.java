@@ -1,6 +1,7 @@
 package io.mq.bench;
 
 import io.mq.bench.delivery.DeliveryCommand;
+import io.mq.bench.delivery.FiltersCommand;
 import io.mq.bench.echo.StreamCommand;
 import io.mq.bench.echo.UnaryCommand;
 import io.mq.bench.groups.ClustersCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
             MembersCommand.class,
             ClustersCommand.class,
             DeliveryCommand.class,
+            FiltersCommand.class,
             PeersCommand.class,
             QueuesCommand.class,
             GapsCommand.class,

@@ -40,6 +40,7 @@ class BenchCommandTest {
         "queue-state, --messages, 1",
         "delayed, --batch, 0",
         "delivery, --rounds, 0",
+        "filters, --rounds, 0",
         "peers, --runs, 0"
     })
     void aNumberThatMakesNoRunIsRefused(String name, String option, String value) {

@@ -3,6 +3,8 @@ package io.mq.bench.compare;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +28,11 @@ public record Comparison(Side measured, Side reference, Consumer<String> progres
 
         public double ratio() {
             return measured / reference;
+        }
+
+        /** Both and their ratio, by name. */
+        public Map<String, Object> figures() {
+            return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", ratio()));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.mq.bench.delivery;
 
 import io.mq.bench.compare.Comparison;
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
 import io.mq.bench.compare.Median;
 import io.mq.bench.option.OutputMixin;
@@ -17,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,9 +87,9 @@ public final class DeliveryCommand implements Callable<Integer> {
         if (!isQuick) {
             new Comparison(ours, theirs, line -> {}).run(WARM_UP_ROUNDS);
         }
-        Medians medians = new Comparison(ours, theirs, output.progress(System.out)).run(isQuick ? 2 : rounds);
-        return new TreeMap<>(
-                Map.of("measured", medians.measured(), "reference", medians.reference(), "ratio", medians.ratio()));
+        return new Comparison(ours, theirs, output.progress(System.out))
+                .run(isQuick ? 2 : rounds)
+                .figures();
     }
 
     private Side side(String name, OwnServer server, int batchBytes) {

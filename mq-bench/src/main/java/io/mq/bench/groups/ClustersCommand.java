@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -105,12 +104,12 @@ public final class ClustersCommand implements Callable<Integer> {
 
     private Map<String, Object> compare(
             DeliveringCluster measured, DeliveringCluster reference, Measurement measurement) throws Exception {
-        Medians medians = new Comparison(
+        return new Comparison(
                         new Side("measured", () -> measurement.of(measured)),
                         new Side("reference", () -> measurement.of(reference)),
                         line -> {})
-                .run(rounds);
-        return beside(medians.measured(), medians.reference());
+                .run(rounds)
+                .figures();
     }
 
     private static <T> Map<String, Object> beside(List<T> measured, List<T> reference, Function<T, Double> figure) {
@@ -120,7 +119,7 @@ public final class ClustersCommand implements Callable<Integer> {
     }
 
     private static Map<String, Object> beside(double measured, double reference) {
-        return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", measured / reference));
+        return new Medians(measured, reference).figures();
     }
 
     private static double p99(DeliveringCluster cluster) throws IOException, InterruptedException {
