@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -127,14 +126,15 @@ final class EntryContents implements StateMachine.DataApi {
      * Gives up, a little later, what belongs to entries that the engine has deleted.
      *
      * @param current where the engine's files are
-     * @param checkpointed the last index that the checkpoint holds
+     * @param start the first index that the engine knows of
+     * @param last index in the log
      */
-    void forget(RaftLog log, Path current, long checkpointed) {
+    void forget(Path current, long start, long last) {
         try {
             writer.execute(() -> {
                 try {
-                    forgetDeleted(log, current, checkpointed);
-                } catch (IOException | IllegalStateException e) {
+                    forgetDeleted(current, start, last);
+                } catch (IOException e) {
                     LOG.log(Level.DEBUG, "What the log has forgotten stays on the disk until the next checkpoint", e);
                 }
             });
@@ -144,15 +144,14 @@ final class EntryContents implements StateMachine.DataApi {
     }
 
     /** The engine forces no deletion: after a power cut it would have entries again, and no content for them. */
-    private void forgetDeleted(RaftLog log, Path current, long checkpointed) throws IOException {
-        long inMemory = log.getStartIndex() < 0 ? checkpointed + 1 : log.getStartIndex();
-        long kept = Math.min(inMemory, new LogFiles(disk).firstIndex(current).orElse(inMemory));
+    private void forgetDeleted(Path current, long start, long last) throws IOException {
+        long kept = Math.min(start, new LogFiles(disk).firstIndex(current).orElse(start));
         if (kept > first) {
             disk.forceDirectory(current);
             first = kept;
         }
         payloads.forget(first);
-        large.forget(first, log.getNextIndex() - 1);
+        large.forget(first, last);
     }
 
     /** Returns when nothing is written any more. To be called when the engine has closed the log for good. */

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.protocol.ClientId;
@@ -160,10 +161,14 @@ final class RatisLog implements RaftLog {
                 EntryContents contents = stateMachine.contents();
                 long forgettable = retention.release(
                         through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes());
+                var log = division.getRaftLog();
                 // Not by way of a snapshot: the engine takes none where nothing was applied since the last checkpoint.
-                var unused = division.getRaftLog()
-                        .purge(forgettable)
-                        .thenRun(() -> contents.forget(division.getRaftLog(), current.toPath(), through.index()));
+                CompletableFuture<Long> deleted = log.purge(forgettable);
+                // The log is asked here: its lock may be held by a thread that waits for those that write.
+                long start = log.getStartIndex();
+                long first = start < 0 ? through.index() + 1 : start;
+                long last = log.getNextIndex() - 1;
+                var unused = deleted.thenRun(() -> contents.forget(current.toPath(), first, last));
             }
         } catch (IOException | IllegalStateException e) {
             LOG.log(Level.DEBUG, "The log was closed meanwhile", e);

@@ -159,8 +159,9 @@ class ReplicaGroupTest {
     @Test
     void followerThatHasNothingToDoForgetsWhatIsCheckpointed() throws IOException {
         Replica leader = group.leader();
-        for (int i = 0; i < 20; i++) {
-            submit(leader, i + "x".repeat(200_000));
+        // Too small to have their payloads apart.
+        for (int i = 0; i < 70; i++) {
+            submit(leader, i + "x".repeat(60_000));
         }
         submit(leader, "last");
         group.awaitAgreement("last");
