@@ -1,7 +1,8 @@
 package io.mq.ejb.ratisfixes;
 
 import java.util.Arrays;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineEntryProto;
@@ -65,44 +66,41 @@ public final class Payloads {
 
     /** What a leader has sent, as the log of a replica takes it that keeps payloads. */
     static AppendEntriesRequestProto apart(AppendEntriesRequestProto sent) {
-        return withEach(sent, entry -> {
-            StateMachineLogEntryProto content = entry.getStateMachineLogEntry();
-            ByteString payload = content.getLogData();
-            return isWorthKeepingApart(payload)
-                    ? entry.toBuilder()
-                            .setStateMachineLogEntry(content.toBuilder()
-                                    .setLogData(ballast(payload))
-                                    .setStateMachineEntry(
-                                            StateMachineEntryProto.newBuilder().setStateMachineData(payload)))
-                            .build()
-                    : entry;
-        });
+        return withEach(
+                sent,
+                entry -> isWorthKeepingApart(entry.getStateMachineLogEntry().getLogData()),
+                Payloads::setApart);
     }
 
     /** What the engine has read from a leader's log, as followers are sent it. */
     static AppendEntriesRequestProto whole(AppendEntriesRequestProto logged) {
-        return withEach(
-                logged,
-                entry -> isApart(entry)
-                        ? entry.toBuilder()
-                                .setStateMachineLogEntry(entry.getStateMachineLogEntry().toBuilder()
-                                        .setLogData(of(entry))
-                                        .clearStateMachineEntry())
-                                .build()
-                        : entry);
+        return withEach(logged, Payloads::isApart, Payloads::makeWhole);
     }
 
-    @SuppressWarnings("ReferenceEquality") // To compare entries would be to compare all their bytes.
+    private static void setApart(StateMachineLogEntryProto.Builder content) {
+        ByteString payload = content.getLogData();
+        content.setLogData(ballast(payload))
+                .setStateMachineEntry(StateMachineEntryProto.newBuilder().setStateMachineData(payload));
+    }
+
+    private static void makeWhole(StateMachineLogEntryProto.Builder content) {
+        content.setLogData(content.getStateMachineEntry().getStateMachineData()).clearStateMachineEntry();
+    }
+
+    /** Most requests have no such entry, and are not copied. */
     private static AppendEntriesRequestProto withEach(
-            AppendEntriesRequestProto request, UnaryOperator<LogEntryProto> change) {
-        AppendEntriesRequestProto.Builder changed = null;
+            AppendEntriesRequestProto request,
+            Predicate<LogEntryProto> which,
+            Consumer<StateMachineLogEntryProto.Builder> change) {
+        if (request.getEntriesList().stream().noneMatch(which)) {
+            return request;
+        }
+        AppendEntriesRequestProto.Builder changed = request.toBuilder();
         for (int i = 0; i < request.getEntriesCount(); i++) {
-            LogEntryProto entry = change.apply(request.getEntries(i));
-            if (entry != request.getEntries(i)) {
-                changed = changed == null ? request.toBuilder() : changed;
-                changed.setEntries(i, entry);
+            if (which.test(request.getEntries(i))) {
+                change.accept(changed.getEntriesBuilder(i).getStateMachineLogEntryBuilder());
             }
         }
-        return changed == null ? request : changed.build();
+        return changed.build();
     }
 }
