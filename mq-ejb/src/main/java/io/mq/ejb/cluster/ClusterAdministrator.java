@@ -7,6 +7,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.overview.NodeReport;
 import io.mq.ejb.ratis.ShardStatus;
+import io.mq.ejb.thread.ClusterThreads;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.HashMap;

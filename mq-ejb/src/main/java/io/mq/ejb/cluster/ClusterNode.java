@@ -23,6 +23,7 @@ import io.mq.ejb.ratis.RatisNode;
 import io.mq.ejb.ratis.ShardMembership;
 import io.mq.ejb.ratis.ShardReplica;
 import io.mq.ejb.ratis.ShardStatus;
+import io.mq.ejb.thread.ClusterThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;

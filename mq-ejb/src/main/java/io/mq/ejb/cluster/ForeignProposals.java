@@ -3,6 +3,7 @@ package io.mq.ejb.cluster;
 import io.mq.ejb.ratis.ForeignProposal;
 import io.mq.ejb.ratis.ProposalOutcome;
 import io.mq.ejb.ratis.RatisNode;
+import io.mq.ejb.thread.ClusterThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;

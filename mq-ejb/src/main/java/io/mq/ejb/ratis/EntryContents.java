@@ -2,6 +2,7 @@ package io.mq.ejb.ratis;
 
 import io.mq.core.file.Disk;
 import io.mq.ejb.ratisfixes.Payloads;
+import io.mq.ejb.thread.ClusterThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -53,11 +53,7 @@ final class EntryContents implements StateMachine.DataApi {
             Disk disk, Path directory, String shard, StateMachine.DataApi beforeForce, Consumer<Throwable> onDamage)
             throws IOException {
         this.disk = disk;
-        this.writer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "mq-payloads-" + shard);
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.writer = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-payloads-" + shard));
         this.payloads = PayloadLog.open(disk, directory.resolve("payloads").resolve(shard), PAYLOAD_FILE_BYTES, writer);
         this.large = LargeEntries.open(disk, directory.resolve("large").resolve(shard));
         this.beforeForce = beforeForce;
@@ -156,13 +152,6 @@ final class EntryContents implements StateMachine.DataApi {
 
     /** Returns when nothing is written any more. To be called when the engine has closed the log for good. */
     void close() {
-        writer.shutdown();
-        try {
-            if (!writer.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.log(Level.WARNING, "The disk has not finished writing to {0}", payloads.directory());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ClusterThreads.stop(writer, CLOSE_SECONDS_MAX);
     }
 }

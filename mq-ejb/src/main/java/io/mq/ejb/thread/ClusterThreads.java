@@ -1,4 +1,4 @@
-package io.mq.ejb.cluster;
+package io.mq.ejb.thread;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,7 +22,7 @@ public final class ClusterThreads {
 
     private ClusterThreads() {}
 
-    static ThreadFactory named(String name) {
+    public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
