@@ -39,6 +39,12 @@ final class SnapshotFetcher {
 
     private static final int ATTEMPTS = 3;
 
+    /** The leader asks again as soon as it hears of a failure, which takes no time where it cannot be reached. */
+    static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+
+    private static final Executor AFTER_THE_PAUSE =
+            CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
     private final Supplier<Peers> peers;
     private final String shard;
     private final ShardDirectory directory;
@@ -77,7 +83,8 @@ final class SnapshotFetcher {
         pending.incrementAndGet();
         return CompletableFuture.completedFuture(nodeId)
                 .thenApplyAsync(node -> fetchCounted(node, replica), threads)
-                .whenComplete((position, failure) -> pending.decrementAndGet());
+                .whenComplete((position, failure) -> pending.decrementAndGet())
+                .exceptionallyComposeAsync(CompletableFuture::failedFuture, AFTER_THE_PAUSE);
     }
 
     private LogPosition fetchCounted(String nodeId, Replica replica) {
