@@ -104,7 +104,9 @@ final class ApplicationServer {
         } catch (JMException e) {
             throw new IllegalStateException("the application has no HTTP", e);
         }
+        StopChatter.beforeTheApplicationStops();
         runtime.undeploy(APPLICATION);
+        StopChatter.afterTheApplicationHasStopped();
         runtime.shutdown();
     }
 }
