@@ -150,7 +150,9 @@ final class RatisLog implements RaftLog {
     @Override
     public void release(LogPosition through) {
         stateMachine.checkpointed(through);
-        if (!node.isStarted()) {
+        // A purge would move the log's end to a checkpoint that the engine has yet to hear of. The leader would then
+        // stop asking for it, and the engine would look for the entries before it for ever.
+        if (!node.isStarted() || stateMachine.takeover().isUnderWay()) {
             return;
         }
         try {

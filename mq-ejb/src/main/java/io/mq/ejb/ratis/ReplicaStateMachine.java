@@ -67,6 +67,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     private final Surroundings around;
     private final CheckpointPosition checkpoint;
+    private final CheckpointTakeover takeover = new CheckpointTakeover();
 
     /** The last index that was applied before the log was opened anew. The engine does not know, and begins before that. */
     private final long appliedBefore;
@@ -379,6 +380,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         }
         String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
         around.sent.suspend();
+        takeover.begin();
         return around.events
                 .fetchSnapshot(leader, around.replica)
                 .<TermIndex>thenApply(position -> {
@@ -386,7 +388,18 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
                     note(position.term(), position.index());
                     return checkpoint.get();
                 })
-                .whenComplete((position, failure) -> around.sent.resume());
+                .whenComplete((position, failure) -> {
+                    if (failure == null) {
+                        takeover.inPlace();
+                    } else {
+                        takeover.end();
+                    }
+                    around.sent.resume();
+                });
+    }
+
+    CheckpointTakeover takeover() {
+        return takeover;
     }
 
     /**
@@ -416,6 +429,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /** Without the transition, the engine closes the shard when the leader has a checkpoint for it. */
     @Override
     public void pause() {
+        takeover.end();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }

@@ -76,6 +76,8 @@ public final class ShardReplica {
             return Optional.of("it does not vote, as others say");
         } else if (appendsEnded.isPresent()) {
             return Optional.of("the engine appends nothing more to it since %s".formatted(appendsEnded.get()));
+        } else if (stateMachine.takeover().isAbandoned()) {
+            return Optional.of("no leader asks for the checkpoint that it has taken over");
         } else if (isObserverByNameOnly()) {
             return Optional.of("it observes from now on");
         }

@@ -1,0 +1,105 @@
+package io.mq.ejb.ratis;
+
+import static io.mq.core.journal.RecordingStateMachine.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.journal.RaftLog;
+import io.mq.ejb.ratis.ReplicaGroup.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What may happen between the moment when a follower has a leader's checkpoint and the one when the engine hears of it. */
+class TakingOverCheckpointTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    /** Several heartbeats. */
+    private static final Duration A_WHILE = Duration.ofSeconds(1);
+
+    @TempDir
+    private Path directory;
+
+    private final CompletableFuture<RaftLog.Replica> asked = new CompletableFuture<>();
+    private final CompletableFuture<LogPosition> fetched = new CompletableFuture<>();
+
+    private ReplicaGroup group;
+    private Replica leader;
+
+    /** Keeps all of its log. */
+    private Replica other;
+
+    private Replica behind;
+    private LogPosition checkpoint;
+
+    @BeforeEach
+    void bringAFollowerBackThatLacksWhatTheLeaderHasForgotten() throws IOException {
+        group = ReplicaGroup.start(directory);
+        leader = group.leader();
+        Replica away = group.othersThan(leader).get(0);
+        other = group.othersThan(leader).get(1);
+        group.stop(away);
+        // Too small to have their payloads apart.
+        for (int i = 0; i < 70; i++) {
+            submit(i + "x".repeat(60_000));
+        }
+        checkpoint = leader.journal().view(position -> position).join();
+        await().atMost(SOON).until(() -> {
+            leader.journal().release(checkpoint);
+            return leader.logBytes() < 2_000_000;
+        });
+        behind = group.start(away.id(), LogPosition.START, new ShardEvents() {
+            @Override
+            public void changed() {
+                // Nobody asked.
+            }
+
+            @Override
+            public CompletableFuture<LogPosition> fetchSnapshot(String from, RaftLog.Replica replica) {
+                asked.complete(replica);
+                return fetched;
+            }
+        });
+        assertThat(asked).succeedsWithin(SOON);
+        asked.join().install(checkpoint, () -> {});
+    }
+
+    @AfterEach
+    void stopReplicas() {
+        group.close();
+    }
+
+    private void submit(String text) {
+        assertThat(group.leader().journal().submit(command(text))).succeedsWithin(SOON);
+    }
+
+    @Test
+    void followerGoesOnThatTakesACheckpointOfItsOwnMeanwhile() {
+        behind.journal().release(checkpoint);
+        await().pollDelay(A_WHILE).until(() -> fetched.complete(checkpoint));
+
+        submit("after");
+
+        group.awaitAgreement("after");
+    }
+
+    @Test
+    void logIsOpenedAgainWhereANewLeaderDoesNotAskForIt() throws IOException {
+        assertThat(leader.membership().transfer(other.id())).succeedsWithin(SOON);
+        fetched.complete(checkpoint);
+        submit("after");
+
+        await().atMost(SOON).until(() -> behind.shard().whyToReopen().isPresent());
+        behind.shard().reopen();
+
+        group.awaitAgreement("after");
+        assertThat(behind.shard().whyToReopen()).isEmpty();
+    }
+}
