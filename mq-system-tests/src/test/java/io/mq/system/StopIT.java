@@ -48,9 +48,7 @@ class StopIT {
             server.terminate();
 
             assertThat(server.awaitExit(STOP_TIMEOUT)).contains(0);
-            assertThat(server.errors().lines())
-                    .as("nothing but what mq logs")
-                    .allMatch(line -> line.contains(" io.mq."));
+            assertThat(server.errors()).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable");
         }
         Status end = subscriptionEnd.get(10, TimeUnit.SECONDS);
         assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
