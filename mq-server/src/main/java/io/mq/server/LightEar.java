@@ -1,9 +1,13 @@
 package io.mq.server;
 
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.Attributes;
@@ -35,6 +39,9 @@ final class LightEar {
     /** From {@code applications/NAME/lib/}, where the application server unpacks an EAR's libraries. */
     private static final String TO_THE_DOMAIN = "../../../";
 
+    /** Java's own buffers make a call to the system for each 512 bytes that are read, and each 8 KiB written. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
     private LightEar() {}
 
     /** @return the EAR to deploy, which works in this domain of the application server only */
@@ -42,8 +49,8 @@ final class LightEar {
         Path light = domain.resolve("mq.ear");
         Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
         List<String> classPath = new ArrayList<>();
-        try (ZipInputStream in = new ZipInputStream(whole);
-                ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(light))) {
+        try (ZipInputStream in = new ZipInputStream(new BufferedInputStream(whole, BUFFER_BYTES));
+                ZipOutputStream out = new ZipOutputStream(create(light))) {
             out.setLevel(Deflater.NO_COMPRESSION);
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 String name = entry.getName();
@@ -54,7 +61,9 @@ final class LightEar {
                 }
                 // A class path has blanks between its names.
                 Path library = outside.resolve(name.substring("lib/".length()).replace(' ', '_'));
-                Files.copy(in, library);
+                try (OutputStream file = create(library)) {
+                    in.transferTo(file);
+                }
                 if (hasDescriptor(library)) {
                     out.putNextEntry(new ZipEntry(name));
                     Files.copy(library, out);
@@ -66,6 +75,10 @@ final class LightEar {
             new JarOutputStream(out, referringTo(classPath)).finish();
         }
         return light;
+    }
+
+    private static OutputStream create(Path file) throws IOException {
+        return new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW), BUFFER_BYTES);
     }
 
     private static boolean hasDescriptor(Path library) throws IOException {

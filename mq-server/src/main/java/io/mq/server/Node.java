@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /** One life of a node, from its boot to its stop. */
 final class Node {
@@ -33,9 +36,11 @@ final class Node {
             out.printf("mq %s is starting…%n", ServerCommand.Version.mq());
             BootCompilation.limit(directory);
             Path domain = directory.domain();
-            Path application = application(domain);
+            // The boot keeps one processor busy, and does not need the application.
+            FutureTask<Path> application = new FutureTask<>(() -> application(domain));
+            new Thread(application, "mq-unpack").start();
             ApplicationServer server = ApplicationServer.boot(directory, domain, http);
-            server.deploy(application);
+            server.deploy(await(application));
             signal.started();
             // The boot leaves more garbage than a node makes in hours; this gives its memory back to the system.
             System.gc();
@@ -45,6 +50,15 @@ final class Node {
             server.stop();
         }
         out.println("mq has stopped");
+    }
+
+    private static Path await(Future<Path> application) throws InterruptedException, StartupFailedException {
+        try {
+            return application.get();
+        } catch (ExecutionException e) {
+            throw new StartupFailedException(
+                    StartupFailedException.INTERNAL, "the application cannot be unpacked: " + e.getCause());
+        }
     }
 
     private static Path application(Path domain) throws IOException {
