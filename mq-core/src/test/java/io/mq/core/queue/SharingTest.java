@@ -45,6 +45,8 @@ class SharingTest extends QueueFixture {
         WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty());
         workers.forEach(worker ->
                 queues().join(request, OptionalInt.of(PREFETCH), worker).join());
+        // The dispatcher takes members in on its own thread, in order, so this one's answer comes after all are there.
+        assertThat(receive(1)).isEmpty();
         return workers;
     }
 
