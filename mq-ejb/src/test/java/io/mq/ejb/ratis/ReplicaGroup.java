@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -371,6 +372,19 @@ final class ReplicaGroup implements Closeable {
 
     Replica leader() {
         return leaderOf(running.values());
+    }
+
+    /** A handover has a second, which a busy machine may not keep: it is asked for until the replica leads. */
+    void handOverTo(Replica next) {
+        await().atMost(SOON)
+                .ignoreExceptionsInstanceOf(CompletionException.class)
+                .until(() -> {
+                    Replica leader = leader();
+                    if (leader != next) {
+                        leader.membership().transfer(next.id()).join();
+                    }
+                    return leader == next;
+                });
     }
 
     Collection<Replica> running() {

@@ -31,7 +31,6 @@ class TakingOverCheckpointTest {
     private final CompletableFuture<LogPosition> fetched = new CompletableFuture<>();
 
     private ReplicaGroup group;
-    private Replica leader;
 
     /** Keeps all of its log. */
     private Replica other;
@@ -42,7 +41,7 @@ class TakingOverCheckpointTest {
     @BeforeEach
     void bringAFollowerBackThatLacksWhatTheLeaderHasForgotten() throws IOException {
         group = ReplicaGroup.start(directory);
-        leader = group.leader();
+        Replica leader = group.leader();
         Replica away = group.othersThan(leader).get(0);
         other = group.othersThan(leader).get(1);
         group.stop(away);
@@ -92,7 +91,7 @@ class TakingOverCheckpointTest {
 
     @Test
     void logIsOpenedAgainWhereANewLeaderDoesNotAskForIt() throws IOException {
-        assertThat(leader.membership().transfer(other.id())).succeedsWithin(SOON);
+        group.handOverTo(other);
         fetched.complete(checkpoint);
         submit("after");
 
