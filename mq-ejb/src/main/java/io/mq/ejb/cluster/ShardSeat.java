@@ -11,7 +11,7 @@ import io.mq.ejb.ratis.ShardReplica;
  * @param replica this node's own
  * @param membership who keeps replicas and who leads, where it is to be changed
  * @param leadership what the broker is told of that
- * @param engine what this node's replica drives
+ * @param data what this node's replica drives
  * @param lender lends its checkpoints to others
  * @param fetcher fetches theirs
  */
