@@ -120,6 +120,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <dist.version>${project.version}</dist.version>
             <dist.maven>${maven.home}/bin/mvn</dist.maven>

@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Ports for nodes that listen on the loopback interface. */
 public final class LoopbackPorts {
 
-    /** For each of the processes that run these tests at the same time: what one is given, another is not. */
-    private static final int RANGE = 10_000;
+    /** For each of the processes that run tests at the same time, five at the most: what one is given, another is not. */
+    private static final int RANGE = 5_000;
 
     /** All are below those that a system gives to outgoing connections, of which there are many and at any time. */
     private static final int FIRST = 2_000 + Integer.getInteger("mq.test.fork", 1) * RANGE;

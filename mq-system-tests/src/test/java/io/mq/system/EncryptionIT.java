@@ -135,6 +135,7 @@ class EncryptionIT {
     }
 
     @Test
+    @SharesMachine
     void killedNodeLeavesNothingToReadWithoutTheKey() throws Exception {
         ServerOptions plain = ServerOptions.in(directory.resolve("node"));
         ServerOptions options = plain.with(KEY_FILE, keyFile.toString());
@@ -168,6 +169,7 @@ class EncryptionIT {
     }
 
     @Test
+    @SharesMachine
     void flippedBitIsTold() throws Exception {
         ServerOptions options = ServerOptions.in(directory.resolve("node")).with(KEY_FILE, keyFile.toString());
         try (ServerProcess server = ServerProcess.start(options);

@@ -64,6 +64,7 @@ class ReleasedIT {
     }
 
     @Test
+    @SharesMachine
     void aSingleNodeOpensWithAllItHadAndAnswersAsBefore() throws Exception {
         assertKept(observer.singleNode());
     }

@@ -90,6 +90,7 @@ class SecureIT {
     }
 
     @Test
+    @SharesMachine
     void securedServerTakesNobodyButWhoShowsWhoTheyAre() throws Exception {
         SingleSignOn sso = new SingleSignOn();
         ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
@@ -204,6 +205,7 @@ class SecureIT {
     }
 
     @Test
+    @SharesMachine
     void usedDirectoryKeepsItsMessagesAndIsSecuredOnlyWhileNobodyUsesIt() throws Exception {
         ServerOptions options = ServerOptions.in(directory);
         try (ServerProcess open = ServerProcess.start(options);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
  * Marks a test that the build runs beside another such test. It has one node at a time, which keeps one processor busy, and no
  * election or lease that a slow machine would upset.
  */
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("shares-machine")
 public @interface SharesMachine {}

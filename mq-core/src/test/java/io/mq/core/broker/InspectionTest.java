@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,19 +69,19 @@ class InspectionTest {
 
     @Test
     void soundDirectoryIsSaidToBeSoundAndLeftAsItWas() throws IOException {
-        Map<Path, byte[]> before = contents();
+        Map<Path, ByteBuffer> before = contents();
 
         assertThat(inspect(root)).isEqualTo(SOUND);
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("test-node", "orders-1/0", "all sound");
-        assertThat(contents()).usingRecursiveComparison().isEqualTo(before);
+        assertThat(contents()).isEqualTo(before);
     }
 
-    private Map<Path, byte[]> contents() throws IOException {
-        Map<Path, byte[]> contents = new HashMap<>();
+    private Map<Path, ByteBuffer> contents() throws IOException {
+        Map<Path, ByteBuffer> contents = new HashMap<>();
         for (Path file : files("")) {
             if (Files.isRegularFile(file)) {
-                contents.put(file, Files.readAllBytes(file));
+                contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
             }
         }
         return contents;
