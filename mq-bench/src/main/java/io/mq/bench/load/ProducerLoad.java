@@ -2,7 +2,6 @@ package io.mq.bench.load;
 
 import io.mq.bench.pace.DueTime;
 import io.mq.bench.server.Endpoint;
-import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.Producer;
@@ -28,7 +27,7 @@ final class ProducerLoad implements Closeable {
     private final Producer producer;
     private final double intervalNanos;
     private final byte[] noise;
-    private final int partitions;
+    private final LoadShape shape;
     private final Meter acknowledged;
     private final AtomicReference<Throwable> failure;
     private final Thread thread = new Thread(this::send, "load-producer");
@@ -47,7 +46,7 @@ final class ProducerLoad implements Closeable {
                 ProducerConfig.builder(topic).compression(shape.codec()).build());
         this.intervalNanos = perSecond == 0 ? 0 : 1e9 / perSecond;
         this.noise = new byte[shape.bytes()];
-        this.partitions = shape.partitions();
+        this.shape = shape;
         this.acknowledged = acknowledged;
         this.failure = failure;
         // Half of it noise, so that a codec has something to do and something to find.
@@ -72,17 +71,17 @@ final class ProducerLoad implements Closeable {
                 } else if (i % SENDS_PER_STAMP == 0) {
                     due = System.nanoTime();
                 }
-                send(due, (int) (i % partitions), intervalNanos > 0 || i % SENDS_PER_STAMP == 0);
+                send(due, i, intervalNanos > 0 || i % SENDS_PER_STAMP == 0);
             }
         } catch (MqException e) {
             failure.compareAndSet(null, e);
         }
     }
 
-    private void send(long due, int partition, boolean isTimed) {
+    private void send(long due, long number, boolean isTimed) {
         byte[] payload = noise.clone();
         ByteBuffer.wrap(payload).putLong(0, due);
-        producer.send(Message.of(payload).toPartition(partition), (published, refusal) -> {
+        producer.send(shape.message(payload, number), (published, refusal) -> {
             if (refusal != null) {
                 failure.compareAndSet(null, refusal);
                 return;

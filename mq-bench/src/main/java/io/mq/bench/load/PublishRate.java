@@ -1,6 +1,5 @@
 package io.mq.bench.load;
 
-import io.mq.batch.Compression;
 import io.mq.bench.compare.Comparison.Rate;
 import io.mq.bench.server.Endpoint;
 import io.mq.client.MqClient;
@@ -20,10 +19,9 @@ public final class PublishRate implements Rate {
     private final Duration warmUp;
     private final Duration measured;
 
-    /** @param bytes of a payload, 8 at least */
-    public PublishRate(Endpoint server, int bytes, int partitions, Duration warmUp, Duration measured) {
+    public PublishRate(Endpoint server, LoadShape shape, Duration warmUp, Duration measured) {
         this.server = server;
-        this.shape = new LoadShape(bytes, partitions, Compression.NONE);
+        this.shape = shape;
         this.warmUp = warmUp;
         this.measured = measured;
     }

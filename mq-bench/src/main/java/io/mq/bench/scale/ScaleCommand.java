@@ -4,6 +4,8 @@ import io.mq.bench.compare.Comparison;
 import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Rate;
 import io.mq.bench.compare.Comparison.Side;
+import io.mq.bench.load.LoadShape;
+import io.mq.bench.load.LoadShape.Spread;
 import io.mq.bench.load.PublishRate;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
@@ -26,8 +28,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scale",
         description = {
-            "One producer as fast as it goes, to many partitions and to one, then beside many idle subscriptions and",
-            "beside one, in turns; and the memory that an idle subscription takes."
+            "One producer as fast as it goes, to many partitions and to one: without keys, and with each message for",
+            "the next partition. Then beside many idle subscriptions and beside one, in turns; and the memory that an",
+            "idle subscription takes."
         },
         sortOptions = false)
 public final class ScaleCommand implements Callable<Integer> {
@@ -101,7 +104,8 @@ public final class ScaleCommand implements Callable<Integer> {
             createIdleTopic(target);
             // First: what a load leaves in a server's memory, it gives back by and by.
             Map<String, Object> memory = memoryOfSubscriptions(target);
-            figures.put("partitions", ofPartitions(target));
+            figures.put("keyless", ofPartitions(target, Spread.KEYLESS, "without keys"));
+            figures.put("partitions", ofPartitions(target, Spread.IN_TURN, "in turn"));
             Map<String, Object> ofSubscriptions = ofSubscriptions(target);
             ofSubscriptions.putAll(memory);
             figures.put("subscriptions", ofSubscriptions);
@@ -111,12 +115,15 @@ public final class ScaleCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Object> ofPartitions(Target target) throws IOException, InterruptedException {
+    private Map<String, Object> ofPartitions(Target target, Spread spread, String how)
+            throws IOException, InterruptedException {
         return figures(
                 partitions,
                 compare(
-                        new Side("%,d partitions".formatted(partitions), publishing(target, partitions)),
-                        new Side("1 partition", publishing(target, 1))));
+                        new Side(
+                                "%,d partitions, %s".formatted(partitions, how),
+                                publishing(target, partitions, spread)),
+                        new Side("1 partition", publishing(target, 1, spread))));
     }
 
     private Map<String, Object> ofSubscriptions(Target target) throws IOException, InterruptedException {
@@ -131,13 +138,16 @@ public final class ScaleCommand implements Callable<Integer> {
         return new Comparison(many, one, output.progress(System.out)).run(rounds);
     }
 
-    private Rate publishing(Target target, int toPartitions) {
+    private Rate publishing(Target target, int toPartitions, Spread spread) {
         return new PublishRate(
-                target.endpoint(), bytes, toPartitions, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
+                target.endpoint(),
+                LoadShape.of(bytes, toPartitions, spread),
+                Duration.ofSeconds(warmUpSeconds),
+                Duration.ofSeconds(seconds));
     }
 
     private Rate beside(Target target, int idle) {
-        Rate publishing = publishing(target, 1);
+        Rate publishing = publishing(target, 1, Spread.IN_TURN);
         return () -> {
             try (IdleSubscriptions open = subscribe(target, idle)) {
                 double rate = publishing.perSecond();

@@ -6,6 +6,8 @@ import io.mq.bench.compare.Comparison.Side;
 import io.mq.bench.compare.Median;
 import io.mq.bench.latency.Latencies;
 import io.mq.bench.latency.PacedTraffic;
+import io.mq.bench.load.LoadShape;
+import io.mq.bench.load.LoadShape.Spread;
 import io.mq.bench.load.PublishRate;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
@@ -117,7 +119,10 @@ public final class SecurityCommand implements Callable<Integer> {
 
     private PublishRate publishing(Target target) {
         return new PublishRate(
-                target.endpoint(), bytes, 1, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
+                target.endpoint(),
+                LoadShape.of(bytes, 1, Spread.IN_TURN),
+                Duration.ofSeconds(warmUpSeconds),
+                Duration.ofSeconds(seconds));
     }
 
     /** Of each round, the time within which 99 of 100 messages are acknowledged. */
