@@ -2,6 +2,7 @@ package io.mq.ejb.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.RaftLog;
@@ -179,7 +180,8 @@ class GrowingGroupTest {
         Replica second = group.start("b", LogPosition.START, new Fetching());
         group.join(second);
         group.join(group.start("c", LogPosition.START, new Fetching()));
-        group.handOverTo(second);
+        assertThat(first.membership().transfer("b")).succeedsWithin(SOON);
+        await().atMost(SOON).until(() -> second.shard().status().isLeading());
         assertThat(second.shard().status().matching()).containsOnlyKeys("a", "c");
         group.stop(second);
         first.membership().standForElection("b");

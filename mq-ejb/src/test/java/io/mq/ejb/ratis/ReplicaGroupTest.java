@@ -227,7 +227,7 @@ class ReplicaGroupTest {
         assertThat(leader.membership().transfer("nobody")).isCompletedExceptionally();
         slow.gate().open();
         group.awaitAgreement("entry 100");
-        group.handOverTo(slow);
+        assertThat(leader.membership().transfer(slow.id())).succeedsWithin(SOON);
     }
 
     @Test
