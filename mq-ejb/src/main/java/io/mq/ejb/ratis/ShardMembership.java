@@ -168,9 +168,11 @@ public final class ShardMembership {
             return;
         }
         LogEnd end = status.end();
+        // The engine refuses an empty log's own end here, and takes zeros for it.
+        TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
         var unused = server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(node.request(replica.shard(), goneLeader, server.getId(), node.nextCall()))
-                .setLeaderLastEntry(TermIndex.valueOf(end.term(), end.index()).toProto())
+                .setLeaderLastEntry(last.toProto())
                 .build());
     }
 
