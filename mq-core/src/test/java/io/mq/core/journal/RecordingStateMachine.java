@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  */
 public final class RecordingStateMachine implements StateMachine {
 
-    private static final int LENGTH_MAX = 1 << 20;
+    private static final int LENGTH_MAX = 200_000;
 
     /** Guarded by {@code this}. */
     private final List<String> applied = new ArrayList<>();

@@ -10,6 +10,9 @@ import java.util.Optional;
 /** Nodes on the loopback interface, as far as their channels are concerned. */
 public final class ClusterConfigs {
 
+    /** Twice the default, so that a leader outlasts a pause that other tests on the same processors cause. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
     private ClusterConfigs() {}
 
     public static ClusterConfig plain(String nodeId, HostAndPort address, List<HostAndPort> seeds) {
@@ -37,7 +40,7 @@ public final class ClusterConfigs {
                 1,
                 3,
                 Optional.empty(),
-                Duration.ofMillis(500),
+                ELECTION_TIMEOUT,
                 100 << 20,
                 address,
                 address,

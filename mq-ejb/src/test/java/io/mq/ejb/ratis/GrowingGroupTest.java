@@ -69,8 +69,7 @@ class GrowingGroupTest {
     @BeforeEach
     void formGroup() throws IOException {
         group = ReplicaGroup.empty(directory);
-        first = group.start("a", BEFORE);
-        first.shard().form();
+        first = group.form("a", BEFORE);
         submit(group.leader(), "one");
     }
 

@@ -1,6 +1,7 @@
 package io.mq.ejb.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
+import static io.mq.core.journal.RecordingStateMachine.remembered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -64,9 +65,9 @@ class PayloadsApartTest {
 
     private void submit(Replica replica, int count) {
         for (int i = 0; i < count; i++) {
-            submitted.add(submitted.size() + "x".repeat(TEXT_BYTES));
-            assertThat(replica.journal().submit(command(submitted.get(submitted.size() - 1))))
-                    .succeedsWithin(SOON);
+            String text = submitted.size() + "x".repeat(TEXT_BYTES);
+            submitted.add(remembered(text));
+            assertThat(replica.journal().submit(command(text))).succeedsWithin(SOON);
         }
     }
 

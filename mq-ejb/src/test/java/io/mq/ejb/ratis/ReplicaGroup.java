@@ -34,7 +34,13 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class ReplicaGroup implements Closeable {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+
+    /**
+     * Tests hold on to a leader, which steps down after twice this without an answer. A node's default is too short for that
+     * where other tests share the processors.
+     */
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private final Path directory;
@@ -198,12 +204,19 @@ final class ReplicaGroup implements Closeable {
             ports.put(id, LoopbackPorts.free());
         }
         ReplicaGroup group = new ReplicaGroup(directory, ports, certificates, electionTimeout, config, isPassingOn);
-        Replica first = group.start(ids.get(0));
-        first.shard().form();
+        group.form(ids.get(0), LogPosition.START);
         for (String id : ids.subList(1, ids.size())) {
             group.join(group.start(id));
         }
         return group;
+    }
+
+    /** Starts the first member, which waits for no leader before it stands for election. */
+    Replica form(String id, LogPosition checkpoint) throws IOException {
+        Replica first = start(id, checkpoint);
+        first.shard().form();
+        first.membership().standForElection(id);
+        return first;
     }
 
     /** Adds a replica that has no log yet, as a voter. */

@@ -21,8 +21,8 @@ class TakingOverCheckpointTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** Several heartbeats. */
-    private static final Duration A_WHILE = Duration.ofSeconds(1);
+    /** Two heartbeats. */
+    private static final Duration A_WHILE = ReplicaGroup.ELECTION_TIMEOUT;
 
     @TempDir
     private Path directory;
