@@ -106,6 +106,13 @@ class ReplicaGroupTest {
     }
 
     @Test
+    void replicaWithAnEmptyLogStandsForElectionWhenItIsTold() throws IOException {
+        try (ReplicaGroup patient = ReplicaGroup.start(directory, List.of("alone"), Duration.ofHours(1))) {
+            assertThat(patient.leader().id()).isEqualTo("alone");
+        }
+    }
+
+    @Test
     void whatWasAcknowledgedSurvivesItsLeader() throws IOException {
         Replica first = group.leader();
         submit(first, "before");
