@@ -25,11 +25,14 @@ public final class Levels {
     /** Nodes keep queue groups, filters, scheduled messages and times to live. */
     public static final int QUEUES = 6;
 
-    /** Nodes keep the payloads of their replicated logs' larger entries in files apart. */
+    /** Nodes keep the payloads of their replicated logs' larger entries in files apart. Released with 0.3.0. */
     public static final int PAYLOADS = 7;
 
+    /** The commands, tables and messages between nodes that 0.4.0 adds. */
+    public static final int RELEASE_0_4 = 8;
+
     /** The newest that this version of mq knows. */
-    public static final int NEWEST = PAYLOADS;
+    public static final int NEWEST = RELEASE_0_4;
 
     private Levels() {}
 }
