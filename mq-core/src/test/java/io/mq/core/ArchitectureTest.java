@@ -40,6 +40,9 @@ class ArchitectureTest {
     static final ArchRule configKnowsWhatItConfigures = arrows("config", "message", "access", "error");
 
     @ArchTest
+    static final ArchRule memoryKnowsItsSettings = arrows("memory", "config", "error");
+
+    @ArchTest
     static final ArchRule accessKnowsNames = classes()
             .that(resideInAPackage(pattern("access")))
             .should()
@@ -165,10 +168,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule nobodyMakesRandomness = noClasses().should().callConstructor(Random.class);
 
-    /** A package may use the JDK, the batch format, itself and these. */
+    /** A package may use the JDK, the batch format, the memory budget, itself and these. */
     private static ArchRule arrows(String from, String... to) {
         String[] allowed = Stream.concat(
-                        Stream.of("java..", "javax.crypto..", "io.mq.batch..", pattern(from)),
+                        Stream.of("java..", "javax.crypto..", "io.mq.batch..", pattern("memory"), pattern(from)),
                         Stream.of(to).map(ArchitectureTest::pattern))
                 .toArray(String[]::new);
         return classes()

@@ -5,6 +5,7 @@ import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
+import io.mq.core.memory.MemoryBudget;
 import io.mq.core.overview.Sampler;
 import io.mq.core.queue.Queues;
 import io.mq.core.search.Searches;
@@ -31,6 +32,7 @@ public final class Broker implements Closeable {
 
     private final Shards shards;
     private final BrokerThreads threads;
+    private final MemoryBudget memory;
     private final Topics topics;
     private final Publisher publisher;
     private final BatchPublisher batchPublisher;
@@ -53,6 +55,7 @@ public final class Broker implements Closeable {
             DataDirectory directory,
             Shards shards,
             BrokerThreads threads,
+            MemoryBudget memory,
             Topics topics,
             Publisher publisher,
             BatchPublisher batchPublisher,
@@ -71,6 +74,7 @@ public final class Broker implements Closeable {
         this.directory = directory;
         this.shards = shards;
         this.threads = threads;
+        this.memory = memory;
         this.topics = topics;
         this.publisher = publisher;
         this.batchPublisher = batchPublisher;
@@ -106,6 +110,10 @@ public final class Broker implements Closeable {
     public static Broker open(
             BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, ClusterSeat seat) {
         return BrokerAssembly.open(config, platform, stores, Optional.of(seat));
+    }
+
+    public MemoryBudget memory() {
+        return memory;
     }
 
     public Topics topics() {

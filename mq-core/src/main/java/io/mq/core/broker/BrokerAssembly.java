@@ -10,6 +10,8 @@ import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
@@ -41,6 +43,7 @@ final class BrokerAssembly {
     private final BrokerThreads threads;
     private final Optional<ClusterSeat> seat;
     private final Keyring keyring;
+    private final MemoryBudget memory;
     private final Figures figures = new Figures();
     private final Damage damage = new Damage();
 
@@ -58,6 +61,7 @@ final class BrokerAssembly {
         this.platform = platform;
         this.directory = directory;
         this.threads = threads;
+        this.memory = new MemoryBudget(config.memory());
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
     }
 
@@ -225,7 +229,7 @@ final class BrokerAssembly {
                 shards.state(),
                 delivery,
                 config.delivery(),
-                config.queueStateBytesMax(),
+                memory.account(Share.QUEUE_STATE).limit(),
                 platform.random());
         Groups groups = new Groups(
                 shards,
@@ -274,6 +278,7 @@ final class BrokerAssembly {
                 directory,
                 shards,
                 threads,
+                memory,
                 topics,
                 publisher,
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),

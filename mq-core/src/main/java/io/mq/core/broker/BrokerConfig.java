@@ -10,6 +10,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.memory.MemoryLimits;
 import io.mq.core.seal.MasterSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public record BrokerConfig(
         int segmentBytes,
         long freeBytesMin,
         int deliveryThreads,
-        long queueStateBytesMax,
+        MemoryLimits memory,
         Duration upgradeDelay,
         MasterSecrets masterKeys) {
 
@@ -64,6 +65,11 @@ public record BrokerConfig(
 
     /** @throws StartupException where values do not go together */
     public static BrokerConfig from(Configuration configuration) {
+        return from(configuration, Runtime.getRuntime().maxMemory());
+    }
+
+    /** The same for a given limit of the heap. */
+    public static BrokerConfig from(Configuration configuration, long heapBytes) {
         return new BrokerConfig(
                 configuration.get(NodeSettings.DATA_DIR).toAbsolutePath().normalize(),
                 ShardDataConfig.from(configuration),
@@ -77,7 +83,7 @@ public record BrokerConfig(
                 Math.toIntExact(configuration.get(StorageSettings.SEGMENT_BYTES)),
                 configuration.get(StorageSettings.FREE_BYTES_MIN),
                 configuration.get(DeliverySettings.DELIVERY_THREADS),
-                configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX),
+                MemoryLimits.from(configuration, heapBytes),
                 configuration.get(NodeSettings.UPGRADE_DELAY),
                 MasterSecrets.from(configuration, NioDisk.reading()));
     }

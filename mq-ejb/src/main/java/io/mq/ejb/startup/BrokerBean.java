@@ -10,7 +10,6 @@ import io.mq.core.broker.RecoverySummary;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
-import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.error.StartupException;
@@ -91,10 +90,8 @@ public class BrokerBean {
             configuration =
                     ProcessSource.read(others.getPropertyNames(), key -> others.getOptionalValue(key, String.class));
             LogLevel.set(configuration.get(NodeSettings.LOG_LEVEL));
-            HeapCheck.warning(
-                            configuration.get(LimitSettings.MESSAGE_BYTES_MAX),
-                            Runtime.getRuntime().maxMemory())
-                    .ifPresent(text -> LOG.log(Level.WARNING, text));
+            BrokerConfig config = BrokerConfig.from(configuration);
+            config.memory().warning().ifPresent(text -> LOG.log(Level.WARNING, text));
             Optional<ClusterConfig> cluster = ClusterConfig.from(configuration);
             tls = NodeTls.from(configuration, cluster.flatMap(ClusterConfig::certificates));
             LOG.log(Level.INFO, tls.description());
@@ -102,7 +99,7 @@ public class BrokerBean {
             certificates = CertificateWatch.start(tls);
             singleSignOn = JwtUsers.from(configuration, containerUsers());
             metrics = new BrokerMetrics();
-            broker = open(BrokerConfig.from(configuration), cluster);
+            broker = open(config, cluster);
             broker.status().addProblemsOf(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
             metrics.addStatusOf(broker);

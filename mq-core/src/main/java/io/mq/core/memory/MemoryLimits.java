@@ -1,0 +1,99 @@
+package io.mq.core.memory;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.config.DeliverySettings;
+import io.mq.core.config.LimitSettings;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The limit of each {@link Share}, derived from the heap's limit and the settings.
+ *
+ * @param warning for the operator, where the settings do not fit the heap
+ */
+public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<String> warning) {
+
+    private static final long MIB = 1 << 20;
+
+    /** The idle server, and the free space that a garbage collector needs. */
+    public static final long RESERVED_BYTES = 96 * MIB;
+
+    /** What the shares in {@link #HEAP_PERCENT} get together even where the heap has less left. */
+    private static final long DIVIDED_BYTES_MIN = 48 * MIB;
+
+    /** How the heap is divided after the reserve, the queue state and the tail cache. */
+    private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
+            Share.JOURNAL, 26,
+            Share.HTTP_REQUESTS, 16,
+            Share.HTTP_RESPONSES, 20,
+            Share.BACKGROUND, 12,
+            Share.METADATA, 26);
+
+    /** Direct memory, in percent of the heap's limit. The rest is for socket buffers and Raft. */
+    private static final Map<Share, Integer> DIRECT_PERCENT =
+            Map.of(Share.GRPC_REQUESTS, 25, Share.GRPC_RESPONSES, 25, Share.FORWARDING, 15);
+
+    /** More bytes in flight add only latency, however large the heap is. */
+    private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
+
+    /** How often a message is in memory while it is received, stored and delivered. */
+    private static final int MESSAGE_COPIES = 5;
+
+    public MemoryLimits {
+        bytes = Map.copyOf(bytes);
+    }
+
+    /** @param heapBytes the heap's limit, as {@link Runtime#maxMemory} reports it */
+    public static MemoryLimits from(Configuration configuration, long heapBytes) {
+        long usable = heapBytes - RESERVED_BYTES;
+        long tail = configuration.get(DeliverySettings.TAIL_BYTES_MAX);
+        long queueState = configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX);
+        long messageBytes = configuration.get(LimitSettings.MESSAGE_BYTES_MAX);
+        long needed = RESERVED_BYTES + queueState + tail + Math.max(DIVIDED_BYTES_MIN, MESSAGE_COPIES * messageBytes);
+        if (!configuration.isGiven(DeliverySettings.QUEUE_STATE_BYTES_MAX)) {
+            queueState = Math.max(queueState, Math.min(usable / 4, queueState + heapBytes - needed));
+        }
+        long divided = Math.max(DIVIDED_BYTES_MIN, usable - queueState - tail);
+        boolean isInFlightGiven = configuration.isGiven(LimitSettings.IN_FLIGHT_BYTES_MAX);
+        long inFlight =
+                isInFlightGiven ? configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX) : IN_FLIGHT_BYTES_LARGEST;
+
+        Map<Share, Long> bytes = new EnumMap<>(Share.class);
+        HEAP_PERCENT.forEach((share, percent) -> bytes.put(share, divided / 100 * percent));
+        DIRECT_PERCENT.forEach((share, percent) -> bytes.put(share, heapBytes / 100 * percent));
+        bytes.replaceAll((share, limit) -> isInFlight(share) ? Math.min(limit, inFlight) : limit);
+        bytes.put(Share.QUEUE_STATE, queueState);
+        bytes.put(Share.TAIL_CACHE, tail);
+
+        Optional<String> warning = Optional.empty();
+        if (needed > heapBytes) {
+            warning = Optional.of(
+                    ("mq.limits.message-bytes-max (%d MiB), mq.queues.state-bytes-max (%d MiB) and mq.delivery.tail-bytes-max (%d MiB)"
+                                    + " may exhaust the heap of %d MiB and end this node: lower them, or start Java with -Xmx%dm")
+                            .formatted(messageBytes / MIB, queueState / MIB, tail / MIB, heapBytes / MIB, xmx(needed)));
+        } else if (isInFlightGiven && bytes.get(Share.JOURNAL) < inFlight) {
+            warning = Optional.of(
+                    "mq.limits.in-flight-bytes-max (%d MiB) does not fit the heap of %d MiB, so only %d MiB may wait for the disk: remove the setting, or raise -Xmx"
+                            .formatted(inFlight / MIB, heapBytes / MIB, bytes.get(Share.JOURNAL) / MIB));
+        }
+        return new MemoryLimits(heapBytes, bytes, warning);
+    }
+
+    /** Whether {@code mq.limits.in-flight-bytes-max} caps the share. */
+    static boolean isInFlight(Share share) {
+        return switch (share) {
+            case BACKGROUND, METADATA, QUEUE_STATE, TAIL_CACHE -> false;
+            default -> true;
+        };
+    }
+
+    /** The {@code -Xmx} in MiB that leaves so many bytes: the serial collector keeps a twelfth of the heap empty. */
+    public static long xmx(long heapBytes) {
+        return (heapBytes + heapBytes / 11) / MIB + 1;
+    }
+
+    public long of(Share share) {
+        return bytes.get(share);
+    }
+}

@@ -1,0 +1,40 @@
+package io.mq.core.memory;
+
+import java.util.Locale;
+
+/** The parts of the memory budget. Each has its own limit, so that overload of one kind does not stop the others. */
+public enum Share {
+    JOURNAL(true, "commands that wait for the disk or for other nodes"),
+    HTTP_REQUESTS(true, "bodies of REST requests"),
+    HTTP_RESPONSES(true, "REST responses that wait for their clients"),
+    BACKGROUND(true, "messages that the broker loads for queues and searches"),
+    METADATA(true, "topics, groups, committed offsets and subscriptions"),
+    QUEUE_STATE(true, "unsettled and dead messages of queue groups"),
+    TAIL_CACHE(true, "the newest batches"),
+    GRPC_REQUESTS(false, "gRPC requests that are still arriving"),
+    GRPC_RESPONSES(false, "gRPC responses that wait for their clients"),
+    FORWARDING(false, "gRPC calls that are forwarded to another node");
+
+    private final boolean isOnHeap;
+    private final String content;
+
+    Share(boolean isOnHeap, String content) {
+        this.isOnHeap = isOnHeap;
+        this.content = content;
+    }
+
+    /** False for direct memory, whose limit is by default as large as the heap's. */
+    public boolean isOnHeap() {
+        return isOnHeap;
+    }
+
+    /** What is charged to the share, for messages. */
+    public String content() {
+        return content;
+    }
+
+    /** The name in metrics, reports and errors, such as {@code http-requests}. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

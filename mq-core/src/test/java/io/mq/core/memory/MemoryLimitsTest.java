@@ -1,0 +1,77 @@
+package io.mq.core.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.config.Configuration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MemoryLimitsTest {
+
+    private static final long MIB = 1 << 20;
+
+    /** What the serial collector reports for -Xmx256m. */
+    private static final long SMALL_HEAP = 234 * MIB;
+
+    private static MemoryLimits limits(long heapBytes, Map<String, String> settings) {
+        return MemoryLimits.from(
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))), heapBytes);
+    }
+
+    private static long sum(MemoryLimits limits, boolean isOnHeap) {
+        return Arrays.stream(Share.values())
+                .filter(share -> share.isOnHeap() == isOnHeap)
+                .mapToLong(limits::of)
+                .sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {192, 234, 256, 1024, 65_536})
+    void sharesFitTheHeapAndDirectMemory(long heapMib) {
+        MemoryLimits limits = limits(heapMib * MIB, Map.of());
+
+        assertThat(sum(limits, true) + MemoryLimits.RESERVED_BYTES).isLessThanOrEqualTo(heapMib * MIB);
+        assertThat(sum(limits, false)).isLessThan(heapMib * MIB * 3 / 4);
+        assertThat(limits.warning()).isEmpty();
+    }
+
+    @Test
+    void queueStateGrowsWithTheHeapUnlessItIsSet() {
+        assertThat(limits(SMALL_HEAP, Map.of()).of(Share.QUEUE_STATE)).isEqualTo(40 * MIB);
+        assertThat(limits(4192 * MIB, Map.of()).of(Share.QUEUE_STATE)).isEqualTo(1024 * MIB);
+        assertThat(limits(4192 * MIB, Map.of("mq.queues.state-bytes-max", "1MiB"))
+                        .of(Share.QUEUE_STATE))
+                .isEqualTo(MIB);
+    }
+
+    @Test
+    void largerQueueStateIsTakenFromTheOtherShares() {
+        MemoryLimits limits = limits(SMALL_HEAP, Map.of("mq.queues.state-bytes-max", "80MiB"));
+
+        assertThat(limits.of(Share.QUEUE_STATE)).isEqualTo(80 * MIB);
+        assertThat(sum(limits, true) + MemoryLimits.RESERVED_BYTES).isLessThanOrEqualTo(SMALL_HEAP);
+    }
+
+    @Test
+    void settingsThatDoNotFitAreKeptWithAWarningThatNamesASufficientHeap() {
+        Map<String, String> settings = Map.of("mq.limits.message-bytes-max", "128MiB");
+
+        assertThat(limits(SMALL_HEAP, settings).warning().orElseThrow()).contains("128 MiB", "234 MiB", "-Xmx848m");
+        assertThat(limits(848 * MIB / 12 * 11, settings).warning()).isEmpty();
+    }
+
+    @Test
+    void inFlightSettingCapsItsSharesButCannotExceedTheHeap() {
+        MemoryLimits small = limits(SMALL_HEAP, Map.of("mq.limits.in-flight-bytes-max", "1MiB"));
+        MemoryLimits large = limits(SMALL_HEAP, Map.of("mq.limits.in-flight-bytes-max", "4GiB"));
+
+        assertThat(small.of(Share.JOURNAL)).isEqualTo(MIB);
+        assertThat(small.warning()).isEmpty();
+        assertThat(large.bytes()).isEqualTo(limits(SMALL_HEAP, Map.of()).bytes());
+        assertThat(large.warning().orElseThrow()).contains("mq.limits.in-flight-bytes-max (4096 MiB)");
+    }
+}
