@@ -140,7 +140,7 @@ final class Committer {
                 .find(commit.partition)
                 .filter(partition -> partition.generation == commit.generation)
                 .ifPresent(partition -> partition.committed = Math.max(partition.committed, committed)));
-        connection.callbacks().execute(() -> commit.outcome.complete(committed));
+        commit.outcome.complete(committed);
     }
 
     private void failAll(List<Pending> all, MqException why) {
@@ -152,7 +152,7 @@ final class Committer {
                 .find(commit.partition)
                 .filter(partition -> !why.isOutcomeUnknown())
                 .ifPresent(partition -> partition.commitAsked = partition.committed));
-        connection.callbacks().execute(() -> commit.outcome.completeExceptionally(why));
+        commit.outcome.completeExceptionally(why);
     }
 
     // ---- what is pending

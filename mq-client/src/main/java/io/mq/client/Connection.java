@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -24,7 +23,7 @@ record Connection(
         LeaderWatch watch,
         CallOptions options,
         ClientLoop loop,
-        Executor callbacks,
+        Callbacks callbacks,
         Duration deadline,
         RandomGenerator random) {
 

@@ -236,7 +236,7 @@ public final class Consumer implements AutoCloseable {
                         }
                     });
         });
-        return outcome;
+        return connection.callbacks().expose(outcome);
     }
 
     /** {@link #commitAsync()}, and waits for it. */

@@ -15,22 +15,39 @@ final class DeliveryReports {
 
     private final BufferBudget budget;
     private final Executor callbacks;
+    private volatile Thread reporting;
 
-    DeliveryReports(BufferBudget budget, Executor callbacks) {
+    DeliveryReports(BufferBudget budget, Callbacks callbacks) {
         this.budget = budget;
-        this.callbacks = new SerialExecutor(callbacks);
+        this.callbacks = callbacks.serial();
     }
 
     /** @param durability empty where the server does not say */
     void stored(
             PendingBatch batch, int partition, long baseOffset, Optional<Durability> durability, boolean duplicate) {
-        budget.giveBack(batch.budgetBytes());
-        callbacks.execute(() -> batch.succeed(partition, baseOffset, durability, duplicate));
+        report(
+                batch,
+                (index, callback) ->
+                        callback.completed(new Published(partition, baseOffset + index, durability, duplicate), null));
     }
 
     void failed(PendingBatch batch, MqException why) {
+        report(batch, (index, callback) -> callback.completed(null, why));
+    }
+
+    private void report(PendingBatch batch, PendingBatch.Outcome outcome) {
         budget.giveBack(batch.budgetBytes());
-        callbacks.execute(() -> batch.fail(why));
+        batch.resolve(outcome);
+        callbacks.execute(() -> {
+            reporting = Thread.currentThread();
+            batch.runCallbacks();
+            reporting = null;
+        });
+    }
+
+    /** Whether the calling thread is running one of these callbacks. Safe for use by any thread. */
+    boolean isCurrent() {
+        return reporting == Thread.currentThread();
     }
 
     /** Completes {@code told} when the application has been told of these batches, and of all before. */

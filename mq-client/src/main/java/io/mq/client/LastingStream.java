@@ -2,6 +2,8 @@ package io.mq.client;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -15,6 +17,11 @@ import java.util.concurrent.CompletableFuture;
  * @param <C> the call
  */
 final class LastingStream<C extends LastingStream.Call> {
+
+    private static final Logger LOG = System.getLogger(MqClient.class.getName());
+
+    /** With the backoff, this many failures in a row take longer than a failover. */
+    private static final int FAILURES_LOGGED_AT = 8;
 
     /** Longer than an election, for which a node holds a call back. */
     private static final Duration STRAY_LIFE = Duration.ofSeconds(15);
@@ -60,6 +67,9 @@ final class LastingStream<C extends LastingStream.Call> {
 
     private boolean open;
     private boolean closed;
+
+    /** Calls that have failed since one was open. */
+    private long failures;
 
     /** When calls were given up before they opened. A node that passes such a call on may deliver it after its successor. */
     private final Queue<Long> strayNanos = new ArrayDeque<>();
@@ -118,6 +128,7 @@ final class LastingStream<C extends LastingStream.Call> {
     void opened(Runnable action) {
         timer.cancel();
         reconnect.reset();
+        failures = 0;
         open = true;
         action.run();
         first.opened();
@@ -140,6 +151,9 @@ final class LastingStream<C extends LastingStream.Call> {
     /** The present call has ended for a reason that may be gone at the next attempt. */
     void lost(MqException why) {
         first.failedForNow(why);
+        if (++failures == FAILURES_LOGGED_AT) {
+            LOG.log(Level.WARNING, "A stream to the server keeps failing, and is retried: {0}", why.getMessage());
+        }
         forget();
         callAfter(why.retryAfter().orElseGet(reconnect::next));
     }

@@ -19,6 +19,9 @@ final class ListenerPump {
     /** After this many messages of a partition, the thread turns to the next one. */
     private static final int MESSAGES_AT_A_TIME = 500;
 
+    /** A slow listener yields its thread after this time, so that other partitions do not wait for all of those messages. */
+    private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
+
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
@@ -30,7 +33,7 @@ final class ListenerPump {
     private final Connection connection;
     private final ConsumerEvents events;
     private final Executor executor;
-    private final SerialExecutor rebalances;
+    private final Executor rebalances;
     private volatile boolean stopped;
 
     ListenerPump(
@@ -48,8 +51,8 @@ final class ListenerPump {
         this.session = session;
         this.connection = connection;
         this.events = events;
-        this.executor = connection.callbacks();
-        this.rebalances = new SerialExecutor(connection.callbacks());
+        this.executor = connection.callbacks().forListener();
+        this.rebalances = connection.callbacks().serial();
     }
 
     void start() {
@@ -112,21 +115,35 @@ final class ListenerPump {
         handIn(partition, batch, backoff);
     }
 
+    private void resume(AssignedPartition partition, ConsumedBatch rest, Backoff backoff) {
+        if (stopped) {
+            finished(partition);
+        } else {
+            handIn(partition, rest, backoff);
+        }
+    }
+
     private void handIn(AssignedPartition partition, ConsumedBatch batch, Backoff backoff) {
+        long turnStart = System.nanoTime();
         for (ConsumedMessage message : batch) {
             try {
                 listener.onMessage(message);
-            } catch (Exception e) {
+            } catch (Exception | Error e) {
                 Duration delay = backoff.next();
                 LOG.log(Level.WARNING, "A listener failed with " + message + ", which it gets again in " + delay, e);
                 ConsumedBatch rest = batch.part(message.offset(), batch.nextOffset());
                 ClientLoop.Timer unused =
-                        connection.loop().after(delay, () -> executor.execute(() -> handIn(partition, rest, backoff)));
+                        connection.loop().after(delay, () -> executor.execute(() -> resume(partition, rest, backoff)));
                 return;
             }
             backoff.reset();
             if (!assignments.processed(partition, message.offset() + 1) || stopped) {
                 executor.execute(() -> run(partition, backoff));
+                return;
+            }
+            if (System.nanoTime() - turnStart > TURN_NANOS && message.offset() + 1 < batch.nextOffset()) {
+                ConsumedBatch rest = batch.part(message.offset() + 1, batch.nextOffset());
+                executor.execute(() -> resume(partition, rest, backoff));
                 return;
             }
         }

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -26,9 +25,9 @@ import java.util.random.RandomGenerator;
  * A connection to mq, and what works over it: producers, consumers, administration. Make one and keep it; it connects when
  * it is first used and again whenever the connection is lost.
  *
- * <p><b>Threads.</b> Safe for use by any thread. One loop serves the connection and all timers; a few threads, made when
- * needed, run callbacks and listeners. Neither grows with topics, producers or consumers, apart from consumers with a
- * listener that takes its time. A queue worker has threads of its own.
+ * <p><b>Threads.</b> Safe for use by any thread. One loop serves the connection and all timers. Callbacks and listeners run
+ * on other threads, which exist only while they have work. A callback or listener may block, and delays only the producer,
+ * consumer or worker that it belongs to.
  */
 public final class MqClient implements AutoCloseable {
 
@@ -47,7 +46,6 @@ public final class MqClient implements AutoCloseable {
     private final ManagedChannel channel;
     private final Channels channels;
     private final ClientLoop loop;
-    private final ExecutorService ownCallbacks;
     private final Connection connection;
 
     /** What is to be closed before the connection, in any order. */
@@ -63,9 +61,9 @@ public final class MqClient implements AutoCloseable {
         Optional<TlsFiles> tls = builder.tlsFiles();
         ChannelCredentials security = tls.map(TlsFiles::credentials).orElse(builder.channelCredentials);
         loop = ClientLoop.start();
-        ownCallbacks = builder.callbackExecutor == null ? callbackThreads() : null;
-        Executor callbacks = builder.callbackExecutor == null ? ownCallbacks : builder.callbackExecutor;
-        tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> callbacks.execute(files::readAgain)));
+        Callbacks callbacks = new Callbacks(builder.callbackExecutor);
+        Executor reloads = callbacks.serial();
+        tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::readAgain)));
         AddressOrder order = new AddressOrder();
         channel = channel(builder.target, security, builder, loop, order);
         CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.caller());
@@ -82,10 +80,6 @@ public final class MqClient implements AutoCloseable {
                 callbacks,
                 builder.deadline,
                 random);
-    }
-
-    private static ExecutorService callbackThreads() {
-        return DaemonThreads.upTo(Math.max(2, Runtime.getRuntime().availableProcessors()), "mq-client-callbacks");
     }
 
     private static String target(List<String> addresses) {
@@ -198,9 +192,7 @@ public final class MqClient implements AutoCloseable {
         channels.all().forEach(MqClient::close);
         close(channel);
         loop.stop();
-        if (ownCallbacks != null) {
-            ownCallbacks.shutdown();
-        }
+        connection.callbacks().close();
     }
 
     /** May be called again. */
@@ -336,8 +328,10 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * Where callbacks and listeners run and futures complete. Default: a few threads of the client's own. With {@code
-         * Runnable::run} they run on the client's loop, which saves a change of threads and must then never be blocked.
+         * Where callbacks and listeners run and futures complete. Default: the client's own threads, of which each producer
+         * and consumer has its own allowance. All of them share a supplied executor, so give it a thread for each callback
+         * that may block. With {@code Runnable::run} they run on the client's loop, which saves a change of threads and must
+         * then never be blocked.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -21,6 +21,18 @@ final class PendingBatch {
 
     private static final int CALLBACKS_FIRST = 8;
 
+    /** What became of a batch. */
+    @FunctionalInterface
+    interface Outcome {
+
+        /** Reports nothing: the batch is unresolved, or was replaced by its halves. */
+        Outcome NONE = (index, callback) -> {};
+
+        /** Calls the callback of the message at this index. */
+        void report(int index, SendCallback callback);
+    }
+
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final long sinceNanos;
     private BatchBuilder builder;
     private SendCallback[] callbacks = new SendCallback[CALLBACKS_FIRST];
@@ -57,6 +69,9 @@ final class PendingBatch {
         builder.add(record);
         if (count == callbacks.length) {
             callbacks = Arrays.copyOf(callbacks, 2 * count);
+        }
+        if (callback instanceof PublishFuture future) {
+            future.placeIn(outcome, count);
         }
         callbacks[count++] = callback;
         budgetBytes += budget;
@@ -114,6 +129,7 @@ final class PendingBatch {
             first.onEnd(one);
             second.onEnd(one);
         }
+        resolve(Outcome.NONE);
         return List.of(first, second);
     }
 
@@ -135,33 +151,22 @@ final class PendingBatch {
         endings.add(ending);
     }
 
-    /** Runs the messages' callbacks; to be called on the application's executor. */
-    void succeed(int partition, long baseOffset, Optional<Durability> durability, boolean duplicate) {
+    void resolve(Outcome known) {
+        outcome.complete(known);
+    }
+
+    /** Runs the messages' callbacks after {@link #resolve}; to be called on the application's executor. */
+    void runCallbacks() {
+        Outcome known = outcome.join();
         for (int i = 0; i < count; i++) {
-            tell(callbacks[i], new Published(partition, baseOffset + i, durability, duplicate), null);
+            try {
+                known.report(i, callbacks[i]);
+            } catch (RuntimeException | Error e) {
+                // The callbacks behind it must still run.
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            }
         }
-        end();
-    }
-
-    /** Runs the messages' callbacks; to be called on the application's executor. */
-    void fail(MqException failure) {
-        for (int i = 0; i < count; i++) {
-            tell(callbacks[i], null, failure);
-        }
-        end();
-    }
-
-    private static void tell(SendCallback callback, Published published, MqException failure) {
-        try {
-            callback.completed(published, failure);
-        } catch (RuntimeException e) {
-            // One callback that fails is no reason for the others not to be told.
-            Thread thread = Thread.currentThread();
-            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-        }
-    }
-
-    private void end() {
         if (endings != null) {
             endings.forEach(Runnable::run);
         }

@@ -200,8 +200,13 @@ public final class Producer implements AutoCloseable {
      * longer than the delivery timeout.
      *
      * @throws MqException where the thread is interrupted
+     * @throws IllegalStateException in one of this producer's callbacks, which would wait for itself
      */
     public void flush() {
+        if (lanes.isInCallback()) {
+            throw new IllegalStateException(
+                    "flush() in a send callback would wait for that callback; join the futures of the messages instead");
+        }
         Waiting.on(allCompleted(), Duration.ofDays(1), "flush");
     }
 

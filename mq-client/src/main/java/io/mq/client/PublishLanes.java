@@ -119,6 +119,11 @@ final class PublishLanes implements PublishPipeline.Owner {
         return first.serverBatchBytesMax();
     }
 
+    /** Whether the calling thread is running one of the producer's callbacks. */
+    boolean isInCallback() {
+        return layout.pipelines.stream().anyMatch(PublishPipeline::isInCallback);
+    }
+
     boolean isOnLoop() {
         return connection.loop().isCurrent();
     }

@@ -332,4 +332,9 @@ final class PublishPipeline implements PublishSession.Owner {
         expiry.cancel();
         session.close(why, frames.isEmpty());
     }
+
+    /** Whether the calling thread is running a callback of this pipeline. Safe for use by any thread. */
+    boolean isInCallback() {
+        return reports.isCurrent();
+    }
 }

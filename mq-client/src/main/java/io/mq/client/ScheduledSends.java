@@ -5,6 +5,7 @@ import io.mq.batch.Record;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,17 +40,19 @@ final class ScheduledSends {
 
     /** @param onAnswer runs before the future completes, in either way */
     CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
-        CompletableFuture<Scheduled> outcome = new CompletableFuture<>();
-        CompletableFuture<Void> told = Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request)
-                .handle((answer, failure) -> {
-                    onAnswer.run();
-                    if (failure == null) {
-                        outcome.complete(Scheduled.of(answer));
-                    } else {
-                        outcome.completeExceptionally(failure);
-                    }
-                    return null;
-                });
+        CompletableFuture<PublishResponse> call =
+                Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
+        // A stage of the call, so that a callback can wait for it.
+        CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
+        CompletableFuture<Void> told = call.handle((answer, failure) -> {
+            onAnswer.run();
+            if (failure == null) {
+                outcome.complete(Scheduled.of(answer));
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+            return null;
+        });
         unanswered.add(told);
         CompletableFuture<Void> unused = told.thenRun(() -> unanswered.remove(told));
         return outcome;

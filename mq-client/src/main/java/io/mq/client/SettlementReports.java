@@ -14,13 +14,13 @@ final class SettlementReports {
     private record Report(LeasedMessage message, DeliveryState state, MqException failure) {}
 
     private final SettlementListener listener;
-    private final SerialExecutor executor;
+    private final Executor executor;
     private List<Report> untold = new ArrayList<>();
     private volatile Thread telling;
 
-    SettlementReports(SettlementListener listener, Executor callbacks) {
+    SettlementReports(SettlementListener listener, Callbacks callbacks) {
         this.listener = listener;
-        this.executor = new SerialExecutor(callbacks);
+        this.executor = callbacks.serial();
     }
 
     void add(LeasedMessage message, DeliveryState state, MqException failure) {

@@ -11,9 +11,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -46,14 +43,7 @@ final class SignIn {
     /** By a header that each call asks for. */
     static SignIn asking(Supplier<String> header) {
         // Not on the threads for callbacks: these may all wait for a stream that waits for its header.
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "mq-client-sign-in");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
-        return new SignIn(header, executor);
+        return new SignIn(header, DaemonThreads.upTo(1, "mq-client-sign-in"));
     }
 
     /** @throws IllegalArgumentException where no header can say this name */

@@ -30,16 +30,14 @@ final class Unary {
 
             @Override
             public void onError(Throwable failure) {
-                MqException why = Errors.of(failure);
-                connection.callbacks().execute(() -> answer.completeExceptionally(why));
+                answer.completeExceptionally(failure);
             }
 
             @Override
             public void onCompleted() {
-                A received = value;
-                connection.callbacks().execute(() -> answer.complete(received));
+                answer.complete(value);
             }
         });
-        return answer;
+        return connection.callbacks().expose(answer);
     }
 }

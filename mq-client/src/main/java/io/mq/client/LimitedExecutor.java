@@ -5,29 +5,31 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after the other in the order in which they come, on the threads of another executor.
+ * Starts tasks in the order in which they come, on a limited number of another executor's threads.
  *
  * <p>Safe for use by any thread.
  */
-final class SerialExecutor implements Executor {
+final class LimitedExecutor implements Executor {
 
     private final Executor executor;
+    private final int threadsMax;
     private final Object lock = new Object();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private boolean running;
+    private int threads;
 
-    SerialExecutor(Executor executor) {
+    LimitedExecutor(Executor executor, int threadsMax) {
         this.executor = executor;
+        this.threadsMax = threadsMax;
     }
 
     @Override
     public void execute(Runnable task) {
         synchronized (lock) {
             tasks.add(task);
-            if (running) {
+            if (threads == threadsMax) {
                 return;
             }
-            running = true;
+            threads++;
         }
         executor.execute(this::runAll);
     }
@@ -38,7 +40,7 @@ final class SerialExecutor implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                // What waits behind it has nothing to do with it.
+                // The tasks behind it must still run.
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
@@ -49,7 +51,9 @@ final class SerialExecutor implements Executor {
     private Runnable next() {
         synchronized (lock) {
             Runnable task = tasks.poll();
-            running = task != null;
+            if (task == null) {
+                threads--;
+            }
             return task;
         }
     }

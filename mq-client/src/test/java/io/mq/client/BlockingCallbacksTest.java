@@ -1,0 +1,198 @@
+package io.mq.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Listeners and callbacks may block, also on the client's own futures. */
+class BlockingCallbacksTest extends WithRealBroker {
+
+    /** More than the threads of one consumer, whatever the machine. */
+    private static final int MANY = 2 * Math.max(4, Runtime.getRuntime().availableProcessors());
+
+    private void fill(String topic, int partitions, int messagesEach) {
+        admin.createTopic(topic, partitions).join();
+        try (Producer filler = client.producer(topic)) {
+            IntStream.range(0, partitions * messagesEach)
+                    .mapToObj(i -> filler.send(Message.of("m" + i).toPartition(i % partitions)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void listenerThatWaitsForEachSendForwardsEverything() {
+        fill("in", MANY, 10);
+        AtomicInteger forwarded = new AtomicInteger();
+
+        client.consumer(ConsumerConfig.group("g", "in").build()).listen(message -> {
+            producer.send(Message.of(message.payloadText())).join();
+            forwarded.incrementAndGet();
+        });
+
+        soon(() -> assertThat(forwarded).hasValue(MANY * 10));
+    }
+
+    @Test
+    void listenerOnTheOnlyThreadOfASuppliedExecutorCanWaitForEveryKindOfFuture() {
+        fill("in", 2, 3);
+        ExecutorService one = Executors.newSingleThreadExecutor();
+        AtomicInteger forwarded = new AtomicInteger();
+        try (MqClient narrow = MqClient.forAddress("127.0.0.1", broker.port())
+                .callbackExecutor(one)
+                .build()) {
+            Producer out = narrow.producer(TOPIC);
+            Consumer consumer = narrow.consumer(ConsumerConfig.group("g", "in").build());
+
+            consumer.listen(message -> {
+                out.send(Message.of("a")).thenApply(Published::offset).get();
+                out.schedule(Message.of("b"), HOUR).get(1, TimeUnit.MINUTES);
+                narrow.admin().describeTopic(TOPIC).join();
+                consumer.commitSync();
+                forwarded.incrementAndGet();
+            });
+
+            soon(() -> assertThat(forwarded).hasValue(6));
+        } finally {
+            one.shutdownNow();
+        }
+    }
+
+    @Test
+    void blockedConsumersDelayNeitherAnotherConsumerNorASend() {
+        fill("in", MANY, 1);
+        CountDownLatch release = new CountDownLatch(1);
+        Set<Integer> blocked = ConcurrentHashMap.newKeySet();
+        try {
+            for (int i = 0; i < MANY; i++) {
+                int number = i;
+                client.consumer(ConsumerConfig.alone("in").build()).listen(message -> {
+                    blocked.add(number);
+                    release.await();
+                });
+            }
+            soon(() -> assertThat(blocked).hasSize(MANY));
+
+            CompletableFuture<String> received = new CompletableFuture<>();
+            client.consumer(ConsumerConfig.alone(TOPIC).build())
+                    .listen(message -> received.complete(message.payloadText()));
+
+            assertThat(producer.send(Message.of("bystander"))).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(received).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("bystander");
+        } finally {
+            release.countDown();
+        }
+    }
+
+    @Test
+    void slowListenerTakesTurnsBetweenItsPartitions() {
+        fill("in", MANY, 1000);
+        Set<TopicPartition> served = ConcurrentHashMap.newKeySet();
+
+        client.consumer(ConsumerConfig.alone("in").build()).listen(message -> {
+            served.add(message.topicPartition());
+            Thread.sleep(50);
+        });
+
+        soon(() -> assertThat(served).hasSize(MANY));
+    }
+
+    @Test
+    void sendCallbackCanWaitForAnotherSendButNotFlush() {
+        CompletableFuture<Long> second = new CompletableFuture<>();
+        CompletableFuture<RuntimeException> flushed = new CompletableFuture<>();
+
+        producer.send(Message.of("first"), (published, failure) -> {
+            second.complete(producer.send(Message.of("second")).join().offset());
+            try {
+                producer.flush();
+            } catch (IllegalStateException e) {
+                flushed.complete(e);
+            }
+        });
+
+        assertThat(second).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(1L);
+        assertThat(flushed.join()).hasMessageContaining("send callback");
+    }
+
+    @Test
+    void callbackGetsEachResultOfABatchThatTheServerMadeItSplit() {
+        admin.createTopic(
+                        "small",
+                        1,
+                        new TopicSettings(
+                                Optional.empty(), OptionalLong.empty(), OptionalInt.of(100), Optional.empty()))
+                .join();
+        Producer small = client.producer("small");
+        CompletableFuture<List<Long>> offsets = new CompletableFuture<>();
+
+        small.send(Message.of("first"), (published, failure) -> {
+            List<CompletableFuture<Published>> sent = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                sent.add(small.send(Message.of("x".repeat(i == 3 ? 2000 : 1))));
+            }
+            offsets.complete(sent.stream()
+                    .map(one -> one.handle((stored, refusal) -> stored == null ? -1 : stored.offset())
+                            .join())
+                    .toList());
+        });
+
+        assertThat(offsets).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(List.of(1L, 2L, 3L, -1L, 4L, 5L));
+    }
+
+    @Test
+    void messageComesAgainAfterAnErrorOfTheListener() {
+        publish("a");
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        CompletableFuture<String> received = new CompletableFuture<>();
+
+        client.consumer(ConsumerConfig.alone(TOPIC).build()).listen(message -> {
+            if (!hasFailed.getAndSet(true)) {
+                throw new StackOverflowError();
+            }
+            received.complete(message.payloadText());
+        });
+
+        assertThat(received).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("a");
+    }
+
+    @Test
+    void continuationsRunOnCallbackThreadsAndNeverOnTheLoop() {
+        Consumer consumer = client.consumer(ConsumerConfig.group("g", TOPIC).build());
+        Set<String> threads = ConcurrentHashMap.newKeySet();
+
+        for (int i = 0; i < 20; i++) {
+            Stream.of(
+                            producer.send(Message.of("a")),
+                            producer.schedule(Message.of("b"), HOUR),
+                            admin.describeTopic("missing"),
+                            consumer.commitAsync(),
+                            consumer.commitAsync(Map.of(new TopicPartition("other", 0), 1L)))
+                    .map(future -> future.handle((value, failure) ->
+                            threads.add(Thread.currentThread().getName())))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        assertThat(threads)
+                .isSubsetOf("mq-client-callbacks", Thread.currentThread().getName());
+    }
+}
