@@ -25,7 +25,9 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         TOKEN(2),
         RULE(3),
         QUOTA(4),
-        TOPIC_CREATOR(5);
+        TOPIC_CREATOR(5),
+        /** Since feature level 8. */
+        FILTER_SCOPE(6);
 
         private final byte number;
 

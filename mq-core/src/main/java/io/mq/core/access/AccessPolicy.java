@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * All users, tokens and rules.
@@ -28,6 +29,9 @@ public final class AccessPolicy {
 
     /** By the topic's name. */
     private final Map<String, TopicCreator> creators = new ConcurrentHashMap<>();
+
+    /** By the group's name. */
+    private final Map<String, FilterScope> filterScopes = new ConcurrentHashMap<>();
 
     private volatile int revision;
 
@@ -99,6 +103,14 @@ public final class AccessPolicy {
                 .toList();
     }
 
+    public Optional<FilterScope> filterScope(String group) {
+        return Optional.ofNullable(filterScopes.get(group));
+    }
+
+    public Stream<FilterScope> filterScopes() {
+        return filterScopes.values().stream();
+    }
+
     private static <T> List<T> sorted(Collection<T> values, Comparator<T> order) {
         List<T> all = new ArrayList<>(values);
         all.sort(order);
@@ -146,6 +158,7 @@ public final class AccessPolicy {
             case RULE -> rule(key.name()).map(AccessRule::toEntry);
             case QUOTA -> Optional.ofNullable(quotas.get(key.name())).map(Quota::toEntry);
             case TOPIC_CREATOR -> Optional.ofNullable(creators.get(key.name())).map(TopicCreator::toEntry);
+            case FILTER_SCOPE -> filterScope(key.name()).map(FilterScope::toEntry);
         };
     }
 
@@ -160,6 +173,7 @@ public final class AccessPolicy {
             case RULE -> rules.put(entry.key().name(), AccessRule.of(entry));
             case QUOTA -> quotas.put(entry.key().name(), Quota.of(entry));
             case TOPIC_CREATOR -> creators.put(entry.key().name(), TopicCreator.of(entry));
+            case FILTER_SCOPE -> filterScopes.put(entry.key().name(), FilterScope.of(entry));
         }
         changed();
     }
@@ -206,6 +220,7 @@ public final class AccessPolicy {
             case RULE -> rules.remove(key.name());
             case QUOTA -> quotas.remove(key.name());
             case TOPIC_CREATOR -> creators.remove(key.name());
+            case FILTER_SCOPE -> filterScopes.remove(key.name());
         }
     }
 
@@ -216,6 +231,7 @@ public final class AccessPolicy {
         rules.clear();
         quotas.clear();
         creators.clear();
+        filterScopes.clear();
         changed();
     }
 

@@ -1,6 +1,7 @@
 package io.mq.core.access;
 
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.message.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +34,56 @@ public final class Permissions {
     }
 
     public boolean allow(Operation operation, Kind kind, String name) {
-        return find(denying, operation, kind, name) == null
+        return !deny(operation, kind, name)
                 && find(allowing, operation, kind, name) != null
                 && isWithinLimits(operation, kind, name);
+    }
+
+    /** Whether a rule denies it, as opposed to no rule allowing it. */
+    public boolean deny(Operation operation, Kind kind, String name) {
+        return denial(operation, kind, name) != null;
+    }
+
+    /** Dead letters are copies of a topic's messages, so they inherit its denials unless a rule allows them by name. */
+    private AccessRule denial(Operation operation, Kind kind, String name) {
+        AccessRule own = find(denying, operation, kind, name);
+        if (own != null || kind != Kind.TOPIC || denying.isEmpty()) {
+            return own;
+        }
+        // The name has not been validated yet, so its length must bound the recursion.
+        return Names.originOfDeadLetters(name)
+                .filter(origin -> origin.length() <= Names.CHARS_MAX)
+                .map(origin -> denial(operation, kind, origin))
+                .filter(inherited -> !isAllowedByName(operation, name))
+                .orElse(null);
+    }
+
+    private boolean isAllowedByName(Operation operation, String topic) {
+        return allowing.stream()
+                .map(AccessRule::permission)
+                .anyMatch(permission ->
+                        permission.pattern().equals(topic) && permission.covers(operation, Kind.TOPIC, topic));
+    }
+
+    /** The topics that the caller may consume. */
+    public TopicScope consumableTopics() {
+        return new TopicScope(
+                consumed(allowing.stream().map(AccessRule::permission)),
+                consumed(denying.stream().map(AccessRule::permission)),
+                limits.isEmpty() ? TopicScope.EVERY_TOPIC.limits() : consumed(limits.stream()));
+    }
+
+    private static List<String> consumed(Stream<Permission> permissions) {
+        return permissions
+                .filter(permission -> permission.kind() == Kind.TOPIC
+                        && permission.operations().contains(Operation.CONSUME))
+                .map(Permissions::pattern)
+                .distinct()
+                .toList();
+    }
+
+    private static String pattern(Permission permission) {
+        return permission.pattern() + (permission.isPrefix() ? "*" : "");
     }
 
     /** Whoever may do something with a resource may know that it is there. */
@@ -46,8 +94,10 @@ public final class Permissions {
         if (find(denying, Operation.DESCRIBE, kind, name) != null) {
             return false;
         }
+        // A rule that allows anything on a dead-letter topic by name also lifts an inherited denial of describe.
+        boolean isHidden = deny(Operation.DESCRIBE, kind, name);
         for (Operation operation : kind.operations()) {
-            if (allow(operation, kind, name)) {
+            if (allow(operation, kind, name) && (!isHidden || isAllowedByName(operation, name))) {
                 return true;
             }
         }
@@ -60,12 +110,12 @@ public final class Permissions {
     public List<String> examples(Kind kind) {
         return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())
                 .filter(permission -> permission.kind() == kind)
-                .map(permission -> permission.pattern() + (permission.isPrefix() ? "*" : ""))
+                .map(Permissions::pattern)
                 .toList();
     }
 
     public Decision decide(Operation operation, Resource resource) {
-        AccessRule denial = find(denying, operation, resource.kind(), resource.name());
+        AccessRule denial = denial(operation, resource.kind(), resource.name());
         if (denial != null) {
             return new Decision(false, Optional.of(denial));
         }

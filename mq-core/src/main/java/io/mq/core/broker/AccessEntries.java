@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.Levels;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,19 @@ public final class AccessEntries {
 
     public AccessPolicy policy() {
         return catalog.state().access().policy();
+    }
+
+    /** False until the cluster has been upgraded: a node of 0.3.0 cannot read such an entry. */
+    public boolean keepsFilterScopes() {
+        return catalog.hasLevel(Levels.RELEASE_0_4);
+    }
+
+    public boolean hasFilter(String group) {
+        return catalog.state()
+                .groups()
+                .settings(group)
+                .filter(settings -> !settings.filter().isEmpty())
+                .isPresent();
     }
 
     /** @return whether it is new */

@@ -66,6 +66,8 @@ public final class Subscription {
 
     private boolean hasEnded;
 
+    private volatile Runnable permissionCheck = () -> {};
+
     /** Since when the subscriber has taken nothing because it was not ready, at the earliest; READY otherwise. */
     private final AtomicLong blockedSinceNanos = new AtomicLong(READY);
 
@@ -74,6 +76,11 @@ public final class Subscription {
         this.subscriber = subscriber;
         this.context = context;
         this.onEnded = onEnded;
+    }
+
+    /** Runs the check before each read for the subscriber. A {@link BrokerException} from it ends the subscription. */
+    public void checkBeforeSending(Runnable check) {
+        permissionCheck = check;
     }
 
     /** The subscriber can take messages again. */
@@ -306,6 +313,7 @@ public final class Subscription {
                     atEnd++;
                     continue;
                 }
+                permissionCheck.run();
                 OptionalInt some = sending.from(reader);
                 if (some.isEmpty()) {
                     return true;

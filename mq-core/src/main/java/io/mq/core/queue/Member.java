@@ -55,6 +55,6 @@ abstract class Member {
     }
 
     final Parcel parcel(Topic topic, List<Parcel.Share> shares) {
-        return new Parcel(context, topic, lease(), shares);
+        return new Parcel(context, topic, lease(), shares, request.permissionCheck());
     }
 }

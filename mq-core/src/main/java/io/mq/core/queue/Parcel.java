@@ -21,6 +21,7 @@ public final class Parcel {
     private final Topic topic;
     private final Duration lease;
     private final List<Share> shares;
+    private final Runnable permissionCheck;
 
     /** What one lease has brought. */
     record Share(QueueId queue, long leaseId, List<Granted> granted) {
@@ -35,11 +36,12 @@ public final class Parcel {
         }
     }
 
-    Parcel(QueueContext context, Topic topic, Duration lease, List<Share> shares) {
+    Parcel(QueueContext context, Topic topic, Duration lease, List<Share> shares, Runnable permissionCheck) {
         this.context = context;
         this.topic = topic;
         this.lease = lease;
         this.shares = List.copyOf(shares);
+        this.permissionCheck = permissionCheck;
     }
 
     public Duration lease() {
@@ -69,6 +71,7 @@ public final class Parcel {
     }
 
     private List<LeasedMessage> read() {
+        permissionCheck.run();
         List<LeasedMessage> messages = new ArrayList<>();
         shares.forEach(share -> read(share, messages));
         if (!messages.isEmpty()) {

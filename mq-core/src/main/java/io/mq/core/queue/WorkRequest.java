@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param start where a group begins that is new to the topic
  * @param lease empty for the group's
  * @param takesKeyRuns whether it may be sent several messages of one key together
+ * @param permissionCheck runs before leased messages are read for the consumer, and throws if it may no longer have them
  */
 public record WorkRequest(
         String topic,
@@ -23,7 +24,8 @@ public record WorkRequest(
         String client,
         StartPosition start,
         Optional<Duration> lease,
-        boolean takesKeyRuns) {
+        boolean takesKeyRuns,
+        Runnable permissionCheck) {
     public WorkRequest {
         Names.requireValid("consumer_group", group, Names.CHARS_MAX);
         if (!consumerId.isEmpty()) {
@@ -33,9 +35,24 @@ public record WorkRequest(
         lease = lease.map(asked -> GroupSettings.requireLease("lease", asked));
     }
 
+    public WorkRequest(
+            String topic,
+            String group,
+            String consumerId,
+            String client,
+            StartPosition start,
+            Optional<Duration> lease,
+            boolean takesKeyRuns) {
+        this(topic, group, consumerId, client, start, lease, takesKeyRuns, () -> {});
+    }
+
     /** Of a single call. */
     public WorkRequest(String topic, String group, String consumerId, String client, Optional<Duration> lease) {
         this(topic, group, consumerId, client, StartPosition.EARLIEST, lease, false);
+    }
+
+    public WorkRequest withPermissionCheck(Runnable check) {
+        return new WorkRequest(topic, group, consumerId, client, start, lease, takesKeyRuns, check);
     }
 
     String name() {

@@ -8,6 +8,7 @@ import io.mq.core.access.Permissions;
 import io.mq.core.access.Quota;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.TopicScope;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
@@ -144,6 +145,15 @@ public final class Grant {
         return isAllowed;
     }
 
+    /** Whether a rule denies it, as opposed to no rule allowing it. */
+    boolean isDenied(Operation operation, Kind kind, String name) {
+        return identity != null && known().permissions.deny(operation, kind, name);
+    }
+
+    TopicScope consumableTopics() {
+        return identity == null ? TopicScope.EVERY_TOPIC : known().permissions.consumableTopics();
+    }
+
     private void note(Operation operation, Kind kind, String name) {
         Use last = lastUse;
         if (last == null || !last.is(operation, kind, name)) {
@@ -196,6 +206,11 @@ public final class Grant {
             // What is no name is not repeated.
             Names.requireValid(resource.kind().toString(), resource.name(), Names.CHARS_MAX);
         }
+        return refused(operation, resource, "%s %s".formatted(operation, resource));
+    }
+
+    /** @param action what the caller may not do, for the message */
+    BrokerException refused(Operation operation, Resource resource, String action) {
         Caller caller = caller();
         refusals.refused(caller, operation, resource);
         if (!caller.isKnown()) {
@@ -203,8 +218,7 @@ public final class Grant {
         }
         return BrokerException.of(
                 Reason.PERMISSION_DENIED,
-                "'%s' may not %s %s; whoever administers this cluster can allow it"
-                        .formatted(caller.name(), operation, resource),
+                "'%s' may not %s; whoever administers this cluster can allow it".formatted(caller.name(), action),
                 Map.of("operation", operation.toString(), "resource", resource.toString()));
     }
 

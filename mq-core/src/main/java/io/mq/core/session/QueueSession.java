@@ -35,8 +35,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Queue groups as one caller has them: a {@link Session}'s part. Whoever may consume a group may set it up; what moves its messages
- * needs the right to seek it and sight of their topic, and what shows them the right to consume that.
+ * Queue groups as one caller has them: a {@link Session}'s part. Moving a group's messages needs {@code seek} on the group and
+ * any permission on their topic; showing them needs {@code consume} on the topic. For settings, see {@link GroupAccess}.
  */
 public final class QueueSession {
     private final Session session;
@@ -80,21 +80,34 @@ public final class QueueSession {
         if (!grant.allows(Operation.SEEK, Kind.GROUP, group)) {
             grant.require(Operation.CONSUME, Kind.GROUP, group);
         }
-        return audited("alter", group, () -> broker.groups().configurer().alter(group, change));
+        return session.groupAccess()
+                .whenAlterable(
+                        group,
+                        change,
+                        () -> audited(
+                                "alter",
+                                group,
+                                () -> broker.groups().configurer().alter(group, change)));
     }
 
-    /** As {@link Queues#receive}. */
+    /** As {@link Queues#receive}. If the caller loses the permission meanwhile, the messages are released without an attempt. */
     public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
-        requireConsumer(request.topic(), request.group());
-        session.requireRoomToConsume();
-        CompletableFuture<Parcel> received = broker.queues().receive(request, messagesMax, wait);
+        Runnable check = () -> requireConsumer(request.topic(), request.group());
+        CompletableFuture<Parcel> received = session.whileAllowed(
+                check, () -> broker.queues().receive(guarded(request, check), messagesMax, wait), Parcel::release);
         var unused = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
         return received;
     }
 
     public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
-        requireConsumer(request.topic(), request.group());
-        return broker.queues().join(request, prefetch, worker);
+        Runnable check = () -> requireConsumer(request.topic(), request.group());
+        check.run();
+        return broker.queues().join(guarded(request, check), prefetch, worker);
+    }
+
+    private WorkRequest guarded(WorkRequest request, Runnable check) {
+        session.groupAccess().requireFilterCovers(request.group(), request.topic());
+        return request.withPermissionCheck(check);
     }
 
     public CompletableFuture<List<Settlement.Result>> settle(String topic, String group, List<Settlement> settlements) {
@@ -118,13 +131,13 @@ public final class QueueSession {
     public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         grant.requireSight(Kind.GROUP, group);
-        session.requireRoomToConsume();
-        return broker.queues().operations().list(topic, group, request).thenApply(listing -> {
-            listing.messages()
-                    .forEach(listed ->
-                            session.consumed(1, listed.message().record().sizeInBytes()));
-            return listing;
-        });
+        return session.read(topic, () -> broker.queues().operations().list(topic, group, request))
+                .thenApply(listing -> {
+                    listing.messages()
+                            .forEach(listed -> session.consumed(
+                                    1, listed.message().record().sizeInBytes()));
+                    return listing;
+                });
     }
 
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {

@@ -78,6 +78,22 @@ public final class Session {
         return account;
     }
 
+    GroupAccess groupAccess() {
+        return new GroupAccess(grant, broker, sessions.clock());
+    }
+
+    /** Checks a permission now, while the call waits and before its result is delivered; see {@link WaitingCalls#guard}. */
+    <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
+        check.run();
+        requireRoomToConsume();
+        return grant == Grant.FREE ? call.get() : sessions.waitingCalls().guard(call.get(), check, discard);
+    }
+
+    /** Reads from a topic, for as long as the caller may consume it. */
+    <T> CompletableFuture<T> read(String topic, Supplier<CompletableFuture<T>> call) {
+        return whileAllowed(() -> grant.require(Operation.CONSUME, Kind.TOPIC, topic), call, unread -> {});
+    }
+
     private <T> CompletableFuture<T> change(
             Operation operation, Resource resource, Supplier<CompletableFuture<T>> change) {
         return trail.change(grant.caller().name(), operation.toString(), resource.toString(), change);
@@ -221,7 +237,7 @@ public final class Session {
         }
     }
 
-    void requireRoomToConsume() {
+    private void requireRoomToConsume() {
         if (account != null) {
             account.consumed().requireRoom(grant.quota());
         }
@@ -240,10 +256,12 @@ public final class Session {
         return broker.publisher().publish(request);
     }
 
-    /** Whoever reads a topic may put aside what they cannot work with. */
+    /** A topic's consumers may publish its dead letters, unless a rule denies it. */
     private void requireDeadLetters(String topic) {
-        if (!grant.allows(Operation.CONSUME, Kind.TOPIC, topic)) {
-            grant.require(Operation.PUBLISH, Kind.TOPIC, topic + Names.DEAD_LETTER_SUFFIX);
+        String deadLetters = topic + Names.DEAD_LETTER_SUFFIX;
+        if (!grant.allows(Operation.CONSUME, Kind.TOPIC, topic)
+                || grant.isDenied(Operation.PUBLISH, Kind.TOPIC, deadLetters)) {
+            grant.require(Operation.PUBLISH, Kind.TOPIC, deadLetters);
         }
     }
 
@@ -278,18 +296,27 @@ public final class Session {
     // --- messages out ---
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
-        requireConsumer(request);
-        return broker.consumers().subscribe(request, subscriber);
+        requireNewConsumer(request);
+        Subscription subscription = broker.consumers().subscribe(request, subscriber);
+        subscription.checkBeforeSending(() -> requireConsumer(request));
+        return subscription;
     }
 
     public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
-        requireConsumer(request);
-        return broker.consumers().feed(request, shard, subscriber);
+        requireNewConsumer(request);
+        Feed feed = broker.consumers().feed(request, shard, subscriber);
+        feed.subscription().checkBeforeSending(() -> requireConsumer(request));
+        return feed;
     }
 
     public Topic consumedTopic(String name) {
         grant.require(Operation.CONSUME, Kind.TOPIC, name);
         return broker.topics().describe(name).topic();
+    }
+
+    private void requireNewConsumer(SubscribeRequest request) {
+        requireConsumer(request);
+        groupAccess().requireFilterCovers(request.group(), request.topic());
     }
 
     private void requireConsumer(SubscribeRequest request) {
@@ -311,28 +338,19 @@ public final class Session {
 
     public CompletableFuture<Fetched> fetch(
             String topic, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        requireRoomToConsume();
-        return broker.reader()
-                .fetch(topic, partition, offset, messagesMax, bytesMax, wait)
+        return read(topic, () -> broker.reader().fetch(topic, partition, offset, messagesMax, bytesMax, wait))
                 .whenComplete(this::count);
     }
 
     public CompletableFuture<Fetched> fetchOldest(
             String topic, int partition, int messagesMax, int bytesMax, Duration wait) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        requireRoomToConsume();
-        return broker.reader()
-                .fetchOldest(topic, partition, messagesMax, bytesMax, wait)
+        return read(topic, () -> broker.reader().fetchOldest(topic, partition, messagesMax, bytesMax, wait))
                 .whenComplete(this::count);
     }
 
     public CompletableFuture<FetchedBatches> fetchBatches(
             String topic, int partition, long offset, int bytesMax, Duration wait) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        requireRoomToConsume();
-        return broker.reader()
-                .fetchBatches(topic, partition, offset, bytesMax, wait)
+        return read(topic, () -> broker.reader().fetchBatches(topic, partition, offset, bytesMax, wait))
                 .whenComplete((fetched, failure) -> {
                     if (failure == null) {
                         consumed(fetched.messages(), fetched.batches().remaining());
@@ -342,10 +360,7 @@ public final class Session {
 
     public CompletableFuture<Fetched> peek(
             String topic, int partition, StartPosition from, int messagesMax, int bytesMax) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        requireRoomToConsume();
-        return broker.reader()
-                .peek(topic, partition, from, messagesMax, bytesMax)
+        return read(topic, () -> broker.reader().peek(topic, partition, from, messagesMax, bytesMax))
                 .whenComplete(this::count);
     }
 
@@ -383,11 +398,13 @@ public final class Session {
     private void requireCommitter(String group, String topic) {
         grant.require(Operation.CONSUME, Kind.GROUP, group);
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        groupAccess().requireFilterCovers(group, topic);
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         grant.require(Operation.SEEK, Kind.GROUP, request.group());
         grant.requireSight(Kind.TOPIC, request.topic());
+        groupAccess().requireFilterCovers(request.group(), request.topic());
         return request.isDryRun()
                 ? broker.groups().seek(request)
                 : change(
@@ -444,8 +461,13 @@ public final class Session {
 
     public CompletableFuture<Boolean> deleteGroup(String group) {
         grant.require(Operation.DELETE, Kind.GROUP, group);
-        return change(
-                Operation.DELETE, Resource.group(group), () -> broker.groups().delete(group));
+        return groupAccess()
+                .whenDeletable(
+                        group,
+                        () -> change(
+                                Operation.DELETE,
+                                Resource.group(group),
+                                () -> broker.groups().delete(group)));
     }
 
     // --- the cluster ---

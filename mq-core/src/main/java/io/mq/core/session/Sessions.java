@@ -55,6 +55,7 @@ public final class Sessions {
     private final SignInFigures figures = new SignInFigures();
     private final Audit audit;
     private final CreatedTopics createdTopics;
+    private final WaitingCalls waitingCalls = new WaitingCalls();
 
     /** Of everybody where nobody signs in. */
     private final Session free;
@@ -303,6 +304,14 @@ public final class Sessions {
         lasting.remove(session);
     }
 
+    InstantSource clock() {
+        return clock;
+    }
+
+    WaitingCalls waitingCalls() {
+        return waitingCalls;
+    }
+
     CreatedTopics createdTopics() {
         return createdTopics;
     }
@@ -319,8 +328,9 @@ public final class Sessions {
         }
     }
 
-    /** Ends lasting calls that are not allowed any more; to be called each second or so. */
+    /** Ends streams and waiting calls that are no longer allowed; to be called about once a second. */
     public void endLost() {
+        waitingCalls.endRevoked();
         lasting.forEach((session, end) -> session.grant().lost().ifPresent(reason -> {
             if (lasting.remove(session) != null) {
                 end(end, reason);

@@ -1,6 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Operation;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.TopicDescription;
@@ -65,11 +64,7 @@ public final class WatchSession {
     }
 
     private CompletableFuture<Findings> read(Query query, Supplier<CompletableFuture<Findings>> reading) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, query.topic());
-        session.requireRoomToConsume();
-        return reading.get().thenApply(findings -> {
-            // The right may have gone while the request waited.
-            grant.require(Operation.CONSUME, Kind.TOPIC, query.topic());
+        return session.read(query.topic(), reading).thenApply(findings -> {
             findings.hits().forEach(hit -> session.consumed(1, hit.record().sizeInBytes()));
             return findings;
         });

@@ -47,6 +47,45 @@ class AccessPolicyTest {
     }
 
     @Test
+    void denialCoversDeadLettersUnlessARuleNamesThem() {
+        AccessRule denied = put(false, Subject.user("eve"), "all topic:orders");
+        put(true, Subject.user("eve"), "consume topic:orders.*");
+        for (String topic : List.of("orders.dlq", "orders.dlq.dlq")) {
+            assertThat(of("eve", "admin").decide(Operation.CONSUME, Resource.topic(topic)))
+                    .isEqualTo(new Decision(false, Optional.of(denied)));
+            assertThat(of("eve", "admin").allowSight(Kind.TOPIC, topic)).isFalse();
+        }
+
+        put(true, Subject.user("eve"), "consume topic:orders.dlq");
+
+        Permissions eve = of("eve", "admin");
+        assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, "orders.dlq")).isTrue();
+        assertThat(eve.allowSight(Kind.TOPIC, "orders.dlq")).isTrue();
+        assertThat(eve.allow(Operation.DELETE, Kind.TOPIC, "orders.dlq")).isFalse();
+        assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, "orders")).isFalse();
+        assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, ".dlq".repeat(100_000)))
+                .isTrue();
+    }
+
+    @Test
+    void consumableTopicsFollowRulesAndTokenLimits() {
+        put(false, Subject.user("eve"), "consume topic:%u-secret");
+        List<Permission> limits = List.of(Permission.parse("consume topic:eve-*"));
+        TopicScope scope = policy.permissionsOf(new Caller("eve", Set.of("consumer"), limits))
+                .consumableTopics();
+        TopicScope ofPublishingToken = policy.permissionsOf(
+                        new Caller("bob", Set.of("admin"), List.of(Permission.parse("publish topic:*"))))
+                .consumableTopics();
+
+        assertThat(List.of("eve-1", "eve-secret", "eve-secret.dlq", "orders"))
+                .filteredOn(scope::covers)
+                .containsExactly("eve-1");
+        assertThat(ofPublishingToken.covers("orders")).isFalse();
+        assertThat(ofPublishingToken.coversEveryTopic()).isFalse();
+        assertThat(of("bob", "consumer").consumableTopics().coversEveryTopic()).isTrue();
+    }
+
+    @Test
     void rolesFromTheStartDoWhatTheirNamesSay() {
         assertThat(of("a", "admin").allow(Operation.ADMINISTER, Kind.CLUSTER, ""))
                 .isTrue();

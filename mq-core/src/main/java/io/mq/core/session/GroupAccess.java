@@ -1,0 +1,167 @@
+package io.mq.core.session;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.FilterScope;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.TopicScope;
+import io.mq.core.broker.AccessEntries;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.GroupDescription;
+import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.GroupSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Checks the permissions on a group's topics that a change of the group needs. A filter reveals keys and headers through the
+ * group's counts, and filters, retry settings and deletion can all drop work, so a permission on the group is not enough.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+final class GroupAccess {
+
+    /** A scope is stored before its filter, so a newer one without a filter may still get one. */
+    private static final Duration UNUSED_SCOPE_AGE = Duration.ofMinutes(5);
+
+    /** Removed with each new scope; more than one, so that unused scopes cannot accumulate. */
+    private static final int UNUSED_SCOPES_REMOVED_MAX = 16;
+
+    private final Grant grant;
+    private final Broker broker;
+    private final AccessEntries entries;
+    private final InstantSource clock;
+
+    GroupAccess(Grant grant, Broker broker, InstantSource clock) {
+        this.grant = grant;
+        this.broker = broker;
+        this.entries = broker.accessEntries();
+        this.clock = clock;
+    }
+
+    /** Refuses a topic that the author of the group's filter could not consume. Call it before the group starts on a topic. */
+    void requireFilterCovers(String group, String topic) {
+        Optional<FilterScope> scope = entries.policy().filterScope(group);
+        if (scope.isPresent()
+                && entries.hasFilter(group)
+                && !scope.get().topics().covers(topic)) {
+            throw BrokerException.of(
+                    Reason.PERMISSION_DENIED,
+                    ("the filter of group '%s' was set by a user who could not consume this topic; check the filter, and set it"
+                                    + " again or remove it as a user who may consume this topic and the group's other topics")
+                            .formatted(group),
+                    Map.of(
+                            "operation",
+                            Operation.CONSUME.toString(),
+                            "resource",
+                            Resource.group(group).toString()));
+        }
+    }
+
+    /** Runs the deletion if the caller has some permission on each topic of the group, as a seek needs. */
+    <T> CompletableFuture<T> whenDeletable(String group, Supplier<CompletableFuture<T>> deletion) {
+        if (grant.consumableTopics().coversEveryTopic()) {
+            return deletion.get();
+        }
+        return broker.caughtUp().thenCompose(upToDate -> {
+            if (!seesAll(find(group).map(GroupDescription::topics).orElse(List.of()))) {
+                throw refused(Operation.DELETE, group, "delete group '%s' without a permission on each of its topics");
+            }
+            return deletion.get();
+        });
+    }
+
+    /** Runs the alteration if the caller's permissions on the group's topics allow the change. */
+    <T> CompletableFuture<T> whenAlterable(
+            String group, GroupSettings.Change change, Supplier<CompletableFuture<T>> alteration) {
+        TopicScope own = grant.consumableTopics();
+        if (own.coversEveryTopic()) {
+            return change.filter().isEmpty()
+                    ? alteration.get()
+                    : alteration.get().thenCompose(result -> removeScope(group).thenApply(removed -> result));
+        }
+        return broker.caughtUp()
+                .thenCompose(upToDate -> requireAlterable(group, change) ? putScope(group, own) : done())
+                .thenCompose(stored -> alteration.get());
+    }
+
+    /** @return whether the caller becomes the author of the group's filter */
+    private boolean requireAlterable(String group, GroupSettings.Change change) {
+        Optional<GroupDescription> found = find(group);
+        List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
+        GroupSettings before = found.map(GroupDescription::settings).orElse(GroupSettings.DEFAULTS);
+        GroupSettings after = before.with(change);
+        boolean consumesAll = topics.stream().allMatch(topic -> grant.allows(Operation.CONSUME, Kind.TOPIC, topic));
+        boolean mayFilter =
+                consumesAll && grant.operations(Kind.TOPIC, Optional.empty()).contains(Operation.CONSUME);
+        boolean isNewFilter = !after.filter().equals(before.filter());
+        if (isNewFilter && !mayFilter) {
+            throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");
+        }
+        // With seek on the group, the caller could skip the messages of these topics anyway.
+        boolean maySkipAll = grant.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
+        if (!after.equals(before) && !consumesAll && !maySkipAll) {
+            throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
+        }
+        // Programs repeat their settings at each start, which must not restrict a filter that is unrestricted.
+        return mayFilter
+                && change.filter().filter(filter -> !filter.isEmpty()).isPresent()
+                && (isNewFilter || entries.policy().filterScope(group).isPresent());
+    }
+
+    private boolean seesAll(List<String> topics) {
+        return topics.stream().allMatch(topic -> grant.sees(Kind.TOPIC, topic));
+    }
+
+    /** Names no topic, because the caller may not be allowed to know of it. */
+    private BrokerException refused(Operation operation, String group, String action) {
+        return grant.refused(operation, Resource.group(group), action.formatted(group));
+    }
+
+    private Optional<GroupDescription> find(String group) {
+        broker.groups().requireValidName(group);
+        try {
+            return Optional.of(broker.groups().describe(group));
+        } catch (BrokerException e) {
+            if (e.reason() != Reason.GROUP_NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private CompletableFuture<Boolean> putScope(String group, TopicScope topics) {
+        if (!entries.keepsFilterScopes()) {
+            return done();
+        }
+        Instant now = clock.instant();
+        CompletableFuture<?>[] removals = entries.policy()
+                .filterScopes()
+                .filter(scope ->
+                        scope.setAt().plus(UNUSED_SCOPE_AGE).isBefore(now) && !entries.hasFilter(scope.group()))
+                .limit(UNUSED_SCOPES_REMOVED_MAX)
+                .map(scope -> removeScope(scope.group()))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(removals)
+                .thenCompose(removed -> entries.put(new FilterScope(group, topics, now).toEntry(), Expected.ANYTHING));
+    }
+
+    private CompletableFuture<Boolean> removeScope(String group) {
+        return entries.policy().filterScope(group).isPresent()
+                ? entries.delete(new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, group))
+                : done();
+    }
+
+    private static CompletableFuture<Boolean> done() {
+        return CompletableFuture.completedFuture(false);
+    }
+}

@@ -1,0 +1,125 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Parcel;
+import io.mq.core.queue.Worker;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A permission is revoked while a call or a stream waits for messages. */
+class RevocationTest extends SessionFixture {
+
+    private static final Duration WAIT = Duration.ofSeconds(30);
+
+    private Session bob;
+
+    @BeforeEach
+    void signIn() {
+        bob = user("bob", "consumer");
+    }
+
+    private List<CompletableFuture<?>> waitingCalls() {
+        return List.of(
+                bob.fetch("news", 0, 0, 1, 1 << 20, WAIT),
+                bob.fetchOldest("news", 0, 1, 1 << 20, WAIT),
+                bob.fetchBatches("news", 0, 0, 1 << 20, WAIT),
+                bob.queues().receive(work("news"), 1, WAIT));
+    }
+
+    private void assertMessageHasAllItsAttempts() {
+        assertThat(receive(admin, "news", WAIT))
+                .extracting(LeasedMessage::attempt)
+                .containsExactly(1);
+    }
+
+    @Test
+    void waitingCallsDeliverNothingToADeletedUser() {
+        List<CompletableFuture<?>> calls = waitingCalls();
+
+        admin.access().deleteUser("bob").join();
+        fixture.publish("news", "secret");
+
+        calls.forEach(call -> assertRefused(Reason.UNAUTHENTICATED, call::join));
+        assertMessageHasAllItsAttempts();
+    }
+
+    @Test
+    void waitingCallsEndWithoutAMessageOnceTheyAreDenied() {
+        List<CompletableFuture<?>> calls = waitingCalls();
+        sessions.endLost();
+        assertThat(calls).noneMatch(CompletableFuture::isDone);
+
+        deny("bob", "consume topic:news");
+        sessions.endLost();
+
+        calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, () -> call.getNow(null)));
+        fixture.publish("news", "secret");
+        assertMessageHasAllItsAttempts();
+    }
+
+    @Test
+    void cancelledReceiveKeepsNoMessage() {
+        bob.queues().receive(work("news"), 1, WAIT).cancel(false);
+
+        fixture.publish("news", "work");
+
+        assertMessageHasAllItsAttempts();
+    }
+
+    @Test
+    void subscriptionEndsBeforeItsNextMessage() {
+        RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
+        bob.subscribe(
+                new SubscribeRequest("news", "g", "", "test", OptionalInt.empty(), StartPosition.EARLIEST), subscriber);
+        fixture.publish("news", "before");
+        await().until(() -> !subscriber.payloads().isEmpty());
+
+        deny("bob", "consume group:g");
+        fixture.publish("news", "secret");
+
+        await().until(() -> subscriber.end() != null);
+        assertThat(subscriber.end().reason()).isEqualTo(Reason.PERMISSION_DENIED);
+        assertThat(subscriber.payloads()).containsExactly("before");
+    }
+
+    @Test
+    void messagesLeasedToAStreamAreReleasedUnread() {
+        CompletableFuture<Parcel> leased = new CompletableFuture<>();
+        bob.queues()
+                .join(work("news"), OptionalInt.of(1), new Worker() {
+                    @Override
+                    public int room() {
+                        return leased.isDone() ? 0 : 1;
+                    }
+
+                    @Override
+                    public void take(Parcel parcel) {
+                        leased.complete(parcel);
+                    }
+
+                    @Override
+                    public void end(BrokerException reason) {
+                        leased.completeExceptionally(reason);
+                    }
+                })
+                .join();
+
+        deny("bob", "consume topic:news");
+        fixture.publish("news", "secret");
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> leased.join().open().join());
+        assertMessageHasAllItsAttempts();
+    }
+}
