@@ -35,6 +35,12 @@ public final class MemoryAccount {
     /** The size of {@link #waiting}, for readers without the lock. */
     private volatile int waitingCount;
 
+    /** Readers that have paused because half of the share is in use. Guarded by {@code this}. */
+    private final Set<Runnable> paused = new LinkedHashSet<>();
+
+    /** Whether there are any, for callers without the lock. */
+    private volatile boolean hasPaused;
+
     public MemoryAccount(Share share, long limit) {
         this.share = share;
         this.limit = limit;
@@ -64,7 +70,35 @@ public final class MemoryAccount {
 
     /** Takes the bytes if they fit and nobody waits. The caller must {@link #release} them. */
     public boolean tryAcquire(long bytes) {
-        return waitingCount == 0 && take(bytes);
+        return tryAcquire(bytes, limit);
+    }
+
+    /** The same within a lower limit, which leaves the rest of the share to more urgent work. */
+    public boolean tryAcquire(long bytes, long lowerLimit) {
+        return waitingCount == 0 && take(bytes, lowerLimit);
+    }
+
+    public boolean isHalfFull() {
+        return used.get() >= limit / 2;
+    }
+
+    /**
+     * Back-pressure for streams, which learn the size of a request only by reading it: they read while less than half of
+     * the share is in use, so that what they have asked for still fits.
+     *
+     * @param resume where the answer is no, run once by the thread that frees memory; it must only hand over to another
+     */
+    public boolean mayRead(Runnable resume) {
+        if (!isHalfFull()) {
+            return true;
+        }
+        synchronized (this) {
+            paused.add(resume);
+            hasPaused = true;
+        }
+        // Memory may have been freed before the reader was listed.
+        resumePaused();
+        return false;
     }
 
     /** Counts bytes that are in memory already, even beyond the limit. The caller must {@link #release} them. */
@@ -77,6 +111,22 @@ public final class MemoryAccount {
         if (waitingCount > 0) {
             grantWaiting();
         }
+        if (hasPaused) {
+            resumePaused();
+        }
+    }
+
+    private void resumePaused() {
+        if (isHalfFull()) {
+            return;
+        }
+        List<Runnable> resumed;
+        synchronized (this) {
+            resumed = List.copyOf(paused);
+            paused.clear();
+            hasPaused = false;
+        }
+        resumed.forEach(Runnable::run);
     }
 
     /** Takes the bytes now if they fit, and otherwise in order of arrival. The caller must close the reservation. */
@@ -120,11 +170,11 @@ public final class MemoryAccount {
                 : "the heap (-Xmx)";
     }
 
-    private boolean take(long bytes) {
+    private boolean take(long bytes, long bytesMax) {
         long before;
         do {
             before = used.get();
-            if (before > 0 && before + bytes > limit) {
+            if (before > 0 && before + bytes > bytesMax) {
                 return false;
             }
         } while (!used.compareAndSet(before, before + bytes));
@@ -136,7 +186,7 @@ public final class MemoryAccount {
         synchronized (this) {
             for (Iterator<Reservation> oldest = waiting.iterator(); oldest.hasNext(); ) {
                 Reservation next = oldest.next();
-                if (!take(next.bytes)) {
+                if (!take(next.bytes, limit)) {
                     break;
                 }
                 oldest.remove();

@@ -1,7 +1,8 @@
 package io.mq.core.memory;
 
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The memory of one node that its clients can fill, as an account for each {@link Share}.
@@ -12,22 +13,19 @@ public final class MemoryBudget {
 
     private final MemoryLimits limits;
 
-    /** In the order of {@link Share}. */
-    private final List<MemoryAccount> accounts;
+    private final Map<Share, MemoryAccount> accounts = new EnumMap<>(Share.class);
 
     public MemoryBudget(MemoryLimits limits) {
         this.limits = limits;
-        this.accounts = Arrays.stream(Share.values())
-                .map(share -> new MemoryAccount(share, limits.of(share)))
-                .toList();
+        limits.bytes().forEach((share, limit) -> accounts.put(share, new MemoryAccount(share, limit)));
     }
 
     public MemoryAccount account(Share share) {
-        return accounts.get(share.ordinal());
+        return accounts.get(share);
     }
 
     public List<MemoryAccount> accounts() {
-        return accounts;
+        return List.copyOf(accounts.values());
     }
 
     public MemoryLimits limits() {

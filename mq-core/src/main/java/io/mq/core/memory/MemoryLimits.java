@@ -16,23 +16,27 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
 
     private static final long MIB = 1 << 20;
 
-    /** The idle server, and the free space that a garbage collector needs. */
-    public static final long RESERVED_BYTES = 96 * MIB;
+    /** The idle server, which takes 64 MiB, and what its threads are working on. */
+    public static final long RESERVED_BYTES = 80 * MIB;
 
     /** What the shares in {@link #HEAP_PERCENT} get together even where the heap has less left. */
-    private static final long DIVIDED_BYTES_MIN = 48 * MIB;
+    private static final long DIVIDED_BYTES_MIN = 40 * MIB;
 
-    /** How the heap is divided after the reserve, the queue state and the tail cache. */
+    /** How the heap is divided after the reserve, the queue state and the caches. */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
-            Share.JOURNAL, 26,
-            Share.HTTP_REQUESTS, 16,
+            Share.JOURNAL, 21,
+            Share.HTTP_REQUESTS, 11,
             Share.HTTP_RESPONSES, 20,
-            Share.BACKGROUND, 12,
-            Share.METADATA, 26);
+            Share.CONNECTIONS, 16,
+            Share.BACKGROUND, 9,
+            Share.METADATA, 23);
 
     /** Direct memory, in percent of the heap's limit. The rest is for socket buffers and Raft. */
-    private static final Map<Share, Integer> DIRECT_PERCENT =
-            Map.of(Share.GRPC_REQUESTS, 25, Share.GRPC_RESPONSES, 25, Share.FORWARDING, 15);
+    private static final Map<Share, Integer> DIRECT_PERCENT = Map.of(
+            Share.GRPC_REQUESTS, 20,
+            Share.GRPC_RESPONSES, 20,
+            Share.GRPC_BUFFERS, 25,
+            Share.FORWARDING, 15);
 
     /** More bytes in flight add only latency, however large the heap is. */
     private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
@@ -46,15 +50,15 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
 
     /** @param heapBytes the heap's limit, as {@link Runtime#maxMemory} reports it */
     public static MemoryLimits from(Configuration configuration, long heapBytes) {
-        long usable = heapBytes - RESERVED_BYTES;
         long tail = configuration.get(DeliverySettings.TAIL_BYTES_MAX);
         long queueState = configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX);
         long messageBytes = configuration.get(LimitSettings.MESSAGE_BYTES_MAX);
-        long needed = RESERVED_BYTES + queueState + tail + Math.max(DIVIDED_BYTES_MIN, MESSAGE_COPIES * messageBytes);
+        long fixed = RESERVED_BYTES + tail + batchCache(heapBytes);
+        long needed = fixed + withOvershoot(queueState) + Math.max(DIVIDED_BYTES_MIN, MESSAGE_COPIES * messageBytes);
         if (!configuration.isGiven(DeliverySettings.QUEUE_STATE_BYTES_MAX)) {
-            queueState = Math.max(queueState, Math.min(usable / 4, queueState + heapBytes - needed));
+            queueState = Math.max(queueState, (heapBytes - needed) / 4);
         }
-        long divided = Math.max(DIVIDED_BYTES_MIN, usable - queueState - tail);
+        long divided = Math.max(DIVIDED_BYTES_MIN, heapBytes - fixed - withOvershoot(queueState));
         boolean isInFlightGiven = configuration.isGiven(LimitSettings.IN_FLIGHT_BYTES_MAX);
         long inFlight =
                 isInFlightGiven ? configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX) : IN_FLIGHT_BYTES_LARGEST;
@@ -64,6 +68,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         DIRECT_PERCENT.forEach((share, percent) -> bytes.put(share, heapBytes / 100 * percent));
         bytes.replaceAll((share, limit) -> isInFlight(share) ? Math.min(limit, inFlight) : limit);
         bytes.put(Share.QUEUE_STATE, queueState);
+        bytes.put(Share.BATCH_CACHE, batchCache(heapBytes));
         bytes.put(Share.TAIL_CACHE, tail);
 
         Optional<String> warning = Optional.empty();
@@ -71,7 +76,12 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
             warning = Optional.of(
                     ("mq.limits.message-bytes-max (%d MiB), mq.queues.state-bytes-max (%d MiB) and mq.delivery.tail-bytes-max (%d MiB)"
                                     + " may exhaust the heap of %d MiB and end this node: lower them, or start Java with -Xmx%dm")
-                            .formatted(messageBytes / MIB, queueState / MIB, tail / MIB, heapBytes / MIB, xmx(needed)));
+                            .formatted(
+                                    messageBytes / MIB,
+                                    queueState / MIB,
+                                    tail / MIB,
+                                    heapBytes / MIB,
+                                    xmx(needed + batchCache(2 * needed))));
         } else if (isInFlightGiven && bytes.get(Share.JOURNAL) < inFlight) {
             warning = Optional.of(
                     "mq.limits.in-flight-bytes-max (%d MiB) does not fit the heap of %d MiB, so only %d MiB may wait for the disk: remove the setting, or raise -Xmx"
@@ -80,11 +90,20 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         return new MemoryLimits(heapBytes, bytes, warning);
     }
 
+    /** Queues stop reading ahead at their limit, but what they hold may grow by half when messages fail. */
+    private static long withOvershoot(long queueStateBytes) {
+        return queueStateBytes + queueStateBytes / 2;
+    }
+
+    private static long batchCache(long heapBytes) {
+        return Math.min(heapBytes / 24, IN_FLIGHT_BYTES_LARGEST);
+    }
+
     /** Whether {@code mq.limits.in-flight-bytes-max} caps the share. */
     static boolean isInFlight(Share share) {
         return switch (share) {
-            case BACKGROUND, METADATA, QUEUE_STATE, TAIL_CACHE -> false;
-            default -> true;
+            case JOURNAL, HTTP_REQUESTS, HTTP_RESPONSES, GRPC_REQUESTS, GRPC_RESPONSES, FORWARDING -> true;
+            default -> false;
         };
     }
 

@@ -7,13 +7,16 @@ public enum Share {
     JOURNAL(true, "commands that wait for the disk or for other nodes"),
     HTTP_REQUESTS(true, "bodies of REST requests"),
     HTTP_RESPONSES(true, "REST responses that wait for their clients"),
-    BACKGROUND(true, "messages that the broker loads for queues and searches"),
-    METADATA(true, "topics, groups, committed offsets and subscriptions"),
+    CONNECTIONS(true, "open connections, calls and subscriptions"),
+    BACKGROUND(true, "messages that the broker loads for queues"),
+    METADATA(true, "topics, groups, committed offsets and producers"),
     QUEUE_STATE(true, "unsettled and dead messages of queue groups"),
+    BATCH_CACHE(true, "pieces of large batches that are read message by message"),
     TAIL_CACHE(true, "the newest batches"),
     GRPC_REQUESTS(false, "gRPC requests that are still arriving"),
-    GRPC_RESPONSES(false, "gRPC responses that wait for their clients"),
-    FORWARDING(false, "gRPC calls that are forwarded to another node");
+    GRPC_RESPONSES(false, "large gRPC responses that wait for their clients"),
+    GRPC_BUFFERS(false, "small gRPC responses that wait for their clients"),
+    FORWARDING(false, "gRPC requests that are forwarded to another node");
 
     private final boolean isOnHeap;
     private final String content;

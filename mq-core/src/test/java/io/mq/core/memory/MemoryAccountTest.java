@@ -79,6 +79,32 @@ class MemoryAccountTest {
     }
 
     @Test
+    void lowerLimitLeavesTheRestToOthers() {
+        account.charge(70);
+
+        assertThat(account.tryAcquire(10, 75)).isFalse();
+        assertThat(account.tryAcquire(10)).isTrue();
+    }
+
+    @Test
+    void readerPausesAtHalfOfTheShareAndIsResumedOnce() {
+        List<String> resumed = new ArrayList<>();
+        Runnable resume = () -> resumed.add("reader");
+        account.charge(49);
+        assertThat(account.mayRead(resume)).isTrue();
+        account.charge(11);
+        assertThat(account.mayRead(resume)).isFalse();
+        assertThat(account.mayRead(resume)).isFalse();
+
+        account.release(10);
+        assertThat(resumed).isEmpty();
+        account.release(1);
+        account.release(1);
+
+        assertThat(resumed).containsExactly("reader");
+    }
+
+    @Test
     void refusalNamesTheShareAndItsLimit() {
         BrokerException refusal = account.refusal();
 
