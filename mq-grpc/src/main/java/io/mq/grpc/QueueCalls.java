@@ -42,7 +42,10 @@ final class QueueCalls {
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
                 answer((session, asked) -> session.queues()
-                        .alterGroup(asked.getConsumerGroup(), GroupMessages.change(asked.getSettings()))
+                        .alterGroup(
+                                asked.getConsumerGroup(),
+                                GroupMessages.change(asked.getSettings()),
+                                asked.getTopicsList())
                         .thenApply(GroupMessages::toProto)));
         methods.replace(
                 MessageQueueServiceGrpc.getExplainDeliveryMethod(),

@@ -208,6 +208,7 @@ class OpenApiIT {
         call(200, "GET", t + "/partitions/0/messages?offset=0&max=10&maxBytes=1000&wait=1s&encoding=utf8");
         call(416, "GET", t + "/partitions/0/messages?offset=99");
         call(200, "GET", t + "/partitions/0/messages/0");
+        call(200, "GET", t + "/partitions/0/messages/kept?offset=0&encoding=utf8");
         call(200, "GET", t + "/messages?text=hi&max=1&truncate=1");
         call(200, "GET", t + "/tail?last=1");
         String g = "/api/v1/groups/g";

@@ -49,6 +49,17 @@ public class FetchResource {
     }
 
     @GET
+    @Path("kept")
+    public CompletionStage<MessageList> fetchKept(
+            @PathParam("topic") String topic,
+            @PathParam("partition") Integer partition,
+            @QueryParam("offset") @DefaultValue("0") Long offset,
+            @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
+        return Answers.apart(
+                session.queues().fetchKept(topic, partition, offset), fetched -> MessageList.of(fetched, encoding));
+    }
+
+    @GET
     @Path("{offset}")
     @Produces(MediaType.APPLICATION_OCTET_STREAM)
     public CompletionStage<Response> fetchRaw(

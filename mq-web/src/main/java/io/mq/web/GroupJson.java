@@ -184,7 +184,11 @@ final class GroupJson {
         }
     }
 
-    /** A group's settings, or a change of them in which what is missing stays. A log group has only the first two. */
+    /**
+     * A group's settings, or a change of them in which what is missing stays. A log group has only the first two.
+     *
+     * @param topics only in a change: topics that the group reads from now on
+     */
     public record GroupConfig(
             String ackMode,
             String filter,
@@ -197,12 +201,13 @@ final class GroupJson {
             String backoff,
             String backoffMax,
             String afterLastAttempt,
-            @Within(min = 1, max = 100) Integer brakePercent) {
+            @Within(min = 1, max = 100) Integer brakePercent,
+            List<String> topics) {
 
         static GroupConfig of(GroupSettings settings) {
             if (!settings.isQueue()) {
                 return new GroupConfig(
-                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null);
+                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null, null);
             }
             RetryPolicy retries = settings.retries();
             return new GroupConfig(
@@ -214,7 +219,15 @@ final class GroupJson {
                     DurationText.format(retries.backoff()),
                     DurationText.format(retries.backoffMax()),
                     Words.of(retries.afterLastAttempt()),
-                    retries.brakePercent());
+                    retries.brakePercent(),
+                    null);
+        }
+
+        List<String> topicsToAdd() {
+            if (topics != null && topics.stream().anyMatch(Objects::isNull)) {
+                throw Field.invalid("topics", "must be a list of topic names");
+            }
+            return topics == null ? List.of() : topics;
         }
 
         GroupSettings.Change toChange() {

@@ -93,7 +93,9 @@ public class GroupsResource {
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        return session.queues().alterGroup(group, change.toChange()).thenApply(GroupConfig::of);
+        return session.queues()
+                .alterGroup(group, change.toChange(), change.topicsToAdd())
+                .thenApply(GroupConfig::of);
     }
 
     @PUT

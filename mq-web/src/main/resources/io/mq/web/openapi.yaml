@@ -297,6 +297,29 @@ paths:
         '416': { $ref: '#/components/responses/OutOfRange' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/partitions/{partition}/messages/kept:
+    get:
+      operationId: fetchKept
+      tags: [messages]
+      summary: Read unsettled messages that queue groups keep although retention has passed them
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/partition'
+        - name: offset
+          in: query
+          description: The lowest one to read
+          schema: { type: integer, format: int64, default: 0 }
+        - $ref: '#/components/parameters/encoding'
+      responses:
+        '200':
+          description: The next ones below startOffset, as they were published; none after the last
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/MessageList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/partitions/{partition}/messages/{offset}:
     get:
       operationId: fetchRaw
@@ -1862,6 +1885,7 @@ components:
         backoffMax: { type: string, description: "5m at first" }
         afterLastAttempt: { type: string, enum: [dead_letter, park_key] }
         brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "A partition pauses where more percent of its recent keys have failed for good; 80 at first" }
+        topics: { type: array, nullable: true, items: { type: string }, description: "Only in a request: up to 1000 topics that the group reads from now on, beginning at their oldest messages" }
     QueueTopic:
       type: object
       required: [topic, ready, leased, delayed, blocked, parked, dead, oldestAge, acknowledged, filtered, expired, removed, stateBytes, redrive]

@@ -1,10 +1,7 @@
 package io.mq.cli.backup;
 
 import io.mq.cli.message.Draft;
-import io.mq.cli.message.LogReader;
 import io.mq.cli.message.Publisher;
-import io.mq.cli.message.Reading;
-import io.mq.cli.message.Sink;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -16,7 +13,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Saves and restores a topic while the node runs, with nothing but its public API. */
 public final class Backups {
@@ -32,31 +28,28 @@ public final class Backups {
     /** @return how many messages were saved */
     public long save(String name, BackupFile file) {
         // The groups are read first, so that none is ahead of the saved messages.
-        List<Json> groups = SavedGroups.read(rest, name);
+        List<Json> groups = SavedGroups.describe(rest, name);
         Json topic = rest.get(Route.of("topics", name));
         Json head = Json.of("topic", name)
                 .with("partitions", topic.objects("partitions").size())
                 .with("savedAt", Instant.now().truncatedTo(ChronoUnit.SECONDS))
                 .with("config", topic.object("config"))
-                .with("groups", groups);
-        long expected = topic.number("messages");
-        AtomicLong saved = new AtomicLong();
+                .with("groups", SavedGroups.asSaved(groups, name));
+        SavedMessages messages;
         try (Progress progress = new Progress(shell, "saved")) {
-            file.write(head, lines -> {
-                Sink counting = message -> {
-                    lines.accept(message);
-                    progress.show(saved.incrementAndGet(), saved.get(), expected);
-                };
-                new LogReader(Reading.whole(name), counting, shell.stop()).read(rest, topic);
-            });
+            messages = new SavedMessages(rest, topic, progress);
+            file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
-        if (saved.get() < expected) {
-            shell.note("Left out, as expired or no longer readable: " + Units.count(expected - saved.get(), "message"));
+        noteLeftOut("expired or no longer readable", messages.missing(), "message");
+        noteLeftOut("not due yet", topic.number("scheduled"), "message");
+        noteLeftOut("they are in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
+        return messages.saved();
+    }
+
+    private void noteLeftOut(String why, long count, String noun) {
+        if (count > 0) {
+            shell.note("Left out, as %s: %s".formatted(why, Units.count(count, noun)));
         }
-        if (topic.number("scheduled") > 0) {
-            shell.note("Left out, as not due yet: " + Units.count(topic.number("scheduled"), "message"));
-        }
-        return saved.get();
     }
 
     /**

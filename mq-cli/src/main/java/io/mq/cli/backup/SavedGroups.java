@@ -40,14 +40,29 @@ final class SavedGroups {
         }
     }
 
-    /** The groups of a topic that the caller may see, as a backup keeps them. */
-    static List<Json> read(RestClient rest, String topic) {
+    /** The node's descriptions of the groups of a topic that the caller may see. */
+    static List<Json> describe(RestClient rest, String topic) {
         return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
                 .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
+                .toList();
+    }
+
+    /** What a backup keeps of them. */
+    static List<Json> asSaved(List<Json> descriptions, String topic) {
+        return descriptions.stream()
                 .map(group -> Json.of("name", group.text("group"))
                         .with("settings", group.object("settings"))
                         .with("partitions", committed(group, topic)))
                 .toList();
+    }
+
+    /** How many messages of the topic are dead in these groups. */
+    static long dead(List<Json> descriptions, String topic) {
+        return descriptions.stream()
+                .flatMap(group -> group.objects("topics").stream())
+                .filter(queue -> queue.text("topic").equals(topic))
+                .mapToLong(queue -> queue.number("dead"))
+                .sum();
     }
 
     private static List<Json> committed(Json group, String topic) {

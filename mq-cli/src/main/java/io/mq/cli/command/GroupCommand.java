@@ -27,6 +27,13 @@ public record GroupCommand(Call call) {
         private boolean isQueue;
 
         @Option(
+                names = "--topic",
+                split = ",",
+                paramLabel = "TOPIC",
+                description = "Read it from its oldest message on; may be given again.")
+        private List<String> topics;
+
+        @Option(
                 names = "--filter",
                 paramLabel = "SELECTOR",
                 description = "Only messages whose headers match; '' for all.")
@@ -67,11 +74,12 @@ public record GroupCommand(Call call) {
 
         /** A node makes a new group a queue group for any setting that only those have. */
         boolean isForQueue() {
-            return !toJson().with("filter", null).names().isEmpty();
+            return !toJson().with("filter", null).with("topics", null).names().isEmpty();
         }
 
         Json toJson() {
             return Json.of("ackMode", isQueue ? "QUEUE" : null)
+                    .with("topics", topics)
                     .with("filter", filter)
                     .with("lease", lease)
                     .with("maxAttempts", attemptsMax)

@@ -113,6 +113,12 @@ final class Appender {
         return storable(topic, log, batch, clock.millis());
     }
 
+    /** @throws BrokerException {@link Reason#DISK_FULL} only where the disk's reserve is used up, too */
+    RecordBatch storableInReserve(Topic topic, PartitionId log, RecordBatch batch) {
+        diskSpace.requireReserve(batch.sizeInBytes());
+        return storable(topic, log, batch);
+    }
+
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
         batch.stampAppendTime(nowMillis);
         RecordBatch stored = sealer.seal(shards.of(topic, log.main().partition()), log, batch);

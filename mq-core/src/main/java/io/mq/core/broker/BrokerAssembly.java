@@ -223,7 +223,7 @@ final class BrokerAssembly {
                 platform.nanoClock());
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
         GroupRoster roster = new GroupRoster(shards, subscriptions, config.limits(), sequencer);
-        GroupConfigurer configurer = new GroupConfigurer(shards, roster, subscriptions, platform.clock());
+        GroupConfigurer configurer = new GroupConfigurer(shards, roster, subscriptions, starter, platform.clock());
         Queues queues = new Queues(
                 new QueueShards(shards, topics, publisher, appender, homes, starter, configurer),
                 shards.state(),
@@ -231,6 +231,7 @@ final class BrokerAssembly {
                 config.delivery(),
                 memory.account(Share.QUEUE_STATE).limit(),
                 platform.random());
+        topics.beforeDeletion(queues.keeper()::prepareDeletion);
         Groups groups = new Groups(
                 shards,
                 subscriptions,

@@ -20,6 +20,9 @@ public final class DiskSpace {
     private static final Logger LOG = System.getLogger(DiskSpace.class.getName());
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    /** Enough for a checkpoint's transaction and the database's log files. */
+    private static final long CHECKPOINT_BYTES = 32 << 20;
+
     private final DataDirectory directory;
     private final long freeBytesMin;
 
@@ -84,12 +87,28 @@ public final class DiskSpace {
     /** @throws BrokerException {@link Reason#DISK_FULL} */
     void requireRoom() {
         if (isFull()) {
-            throw BrokerException.of(
-                            Reason.DISK_FULL,
-                            "the broker's disk has %d bytes free and keeps %d; consume and let retention free some, delete topics, or add space"
-                                    .formatted(usableBytes, freeBytesMin),
-                            Map.of("usable_bytes", Long.toString(usableBytes)))
-                    .retryAfter(RETRY);
+            throw full();
         }
+    }
+
+    /**
+     * For writes that let more space be freed, and may therefore go below the minimum of free space.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} where they would leave no space for the checkpoint that frees it
+     */
+    void requireReserve(int bytes) {
+        long left = usableBytes - COPIES * (taken.get() + takenBefore + bytes);
+        if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
+            throw full();
+        }
+    }
+
+    private BrokerException full() {
+        return BrokerException.of(
+                        Reason.DISK_FULL,
+                        "the broker's disk has %d bytes free and keeps %d; consume and let retention free some, delete topics, or add space"
+                                .formatted(usableBytes, freeBytesMin),
+                        Map.of("usable_bytes", Long.toString(usableBytes)))
+                .retryAfter(RETRY);
     }
 }

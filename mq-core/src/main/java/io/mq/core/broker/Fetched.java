@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.KeptMessages;
 import java.time.Instant;
 import java.util.List;
 
@@ -16,6 +17,17 @@ import java.util.List;
 public record Fetched(Topic topic, PartitionId partition, long start, long end, List<Message> messages) {
 
     public record Message(long offset, Instant appendTime, Record record) {}
+
+    public static Fetched of(KeptMessages.Page page) {
+        return new Fetched(
+                page.topic(),
+                page.partition(),
+                page.start(),
+                page.end(),
+                page.messages().stream()
+                        .map(kept -> new Message(kept.offset(), kept.appendTime(), kept.record()))
+                        .toList());
+    }
 
     public String messageId(Message message) {
         return MessageId.of(partition, message.offset());

@@ -1,12 +1,16 @@
 package io.mq.core.broker;
 
 import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.Queues;
 import java.time.InstantSource;
 import java.util.List;
@@ -21,21 +25,57 @@ import java.util.function.BiFunction;
  * <p>Safe for use by any thread; nothing here waits.
  */
 public final class GroupConfigurer {
+    private static final int TOPICS_PER_CALL_MAX = 1000;
+
     private final Shards shards;
     private final GroupRoster roster;
     private final Subscriptions subscriptions;
+    private final GroupStarter starter;
     private final InstantSource clock;
 
-    GroupConfigurer(Shards shards, GroupRoster roster, Subscriptions subscriptions, InstantSource clock) {
+    GroupConfigurer(
+            Shards shards, GroupRoster roster, Subscriptions subscriptions, GroupStarter starter, InstantSource clock) {
         this.shards = shards;
         this.roster = roster;
         this.subscriptions = subscriptions;
+        this.starter = starter;
         this.clock = clock;
     }
 
     /** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
+        return alter(group, change, List.of());
+    }
+
+    /**
+     * Also starts the group at the oldest message of each topic that it does not read yet. An unknown topic changes nothing. After a
+     * later failure the group may have only some of the topics; repeating the call adds the rest.
+     */
+    public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
+        Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
+        if (topicNames.isEmpty()) {
+            return apply(group, change, List.of());
+        }
+        return shards.caughtUp().thenCompose(done -> {
+            List<Topic> topics = topicNames.stream()
+                    .distinct()
+                    .map(name -> shards.state().requireTopic("topics", name))
+                    .toList();
+            return apply(group, change, topics)
+                    .thenCompose(settings -> begin(group, topics).thenApply(begun -> settings));
+        });
+    }
+
+    private CompletableFuture<Void> begin(String group, List<Topic> topics) {
+        CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
+        for (Topic topic : topics) {
+            begun = begun.thenCompose(done -> starter.begin(group, topic, StartPosition.EARLIEST, stored -> {}));
+        }
+        return begun;
+    }
+
+    private CompletableFuture<GroupSettings> apply(String group, GroupSettings.Change change, List<Topic> topics) {
         return configure(group, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
             if (before.isQueue() && !after.isQueue()) {
@@ -46,6 +86,9 @@ public final class GroupConfigurer {
             }
             if (after.isQueue() && subscriptions.hasMembers(group)) {
                 throw Groups.hasMembers(group);
+            }
+            if (after.isQueue()) {
+                topics.forEach(GroupConfigurer::requireDeadLetterName);
             }
             return after;
         });
@@ -86,6 +129,14 @@ public final class GroupConfigurer {
                                             ? CompletableFuture.completedFuture(after)
                                             : configure(group, change));
                 });
+    }
+
+    static void requireDeadLetterName(Topic topic) {
+        if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
+            throw Bounds.invalid(
+                    "topic",
+                    "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
+        }
     }
 
     static BrokerException queueGroup(String group) {

@@ -5,8 +5,6 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Bounds;
-import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueHost;
@@ -59,6 +57,11 @@ final class QueueShards implements QueueHost {
     }
 
     @Override
+    public RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records) {
+        return appender.storableInReserve(topic, log, RecordBatch.of(records));
+    }
+
+    @Override
     public void requirePublishable(Topic topic, Record record) {
         publisher.requireWithinLimits(topic, record);
     }
@@ -97,11 +100,7 @@ final class QueueShards implements QueueHost {
         if (state.settings(group).isQueue() && state.hasBegunEverywhere(group, topic)) {
             return CompletableFuture.completedFuture(null);
         }
-        if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
-            throw Bounds.invalid(
-                    "topic",
-                    "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
-        }
+        GroupConfigurer.requireDeadLetterName(topic);
         return configurer.requireQueue(group).thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
     }
 

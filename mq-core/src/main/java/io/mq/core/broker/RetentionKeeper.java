@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.message.Lane;
 import io.mq.core.message.PartitionId;
@@ -15,6 +17,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /** Journals how much of each log may go, in the shards that this node leads; the files follow with the next checkpoint. */
 final class RetentionKeeper {
@@ -51,8 +56,7 @@ final class RetentionKeeper {
         try {
             long newStart = id.isSide() ? startOfSide(shard, id, log) : startOfPartition(topic, id, log);
             if (newStart > log.start()) {
-                advance(shard, id, newStart);
-                queues.clear(id, newStart, shard.state().backlogs().using(id), () -> advance(shard, id, newStart));
+                release(shard, id, log, newStart);
             }
         } catch (IOException e) {
             LOG.log(
@@ -64,6 +68,27 @@ final class RetentionKeeper {
         }
     }
 
+    private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
+        List<Backlog> users = shard.state().backlogs().using(id);
+        if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
+            return;
+        }
+        // Queues drop their ready messages below the start that is asked for, even where the log cannot follow. So the
+        // new
+        // start is asked for only once copying has shown to work.
+        long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
+        if (free > log.start()) {
+            advance(shard, id, free);
+        }
+        queues.clear(id, newStart, users, () -> advance(shard, id, newStart));
+    }
+
+    /** Whether a running redrive may have yet to come to dead letters in this log. */
+    private static boolean isRedrivingFrom(PartitionId log, Backlog backlog) {
+        return backlog.id().partition().topicId() != log.topicId()
+                && backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
+    }
+
     private long startOfPartition(Topic topic, PartitionId id, SegmentLog log) throws IOException {
         TopicConfig config = topic.config();
         long newStart = Retention.newStart(
@@ -71,14 +96,28 @@ final class RetentionKeeper {
                 config.retention().orElse(defaults.retention()),
                 config.retentionBytes().orElse(defaults.retentionBytes()),
                 clock.instant());
-        if (!config.lifetime().keepUnsettled().orElse(false)) {
-            return newStart;
-        }
+        return newStart > log.start() && config.lifetime().keepUnsettled().orElse(false)
+                ? Math.min(newStart, firstUnsettled(topic, id))
+                : newStart;
+    }
+
+    /** Everything is unsettled until a queue group reads the topic, and in a new partition until each of them has begun there. */
+    private long firstUnsettled(Topic topic, PartitionId id) {
         StateView state = shards.state();
         return state.queueGroups().stream()
-                .flatMap(group -> state.offset(group, id).stream())
-                .mapToLong(GroupOffset::offset)
-                .reduce(newStart, Math::min);
+                .flatMap(group -> state
+                        .offset(group, id)
+                        .map(GroupOffset::offset)
+                        .or(() -> Optional.of(0L).filter(all -> reads(group, topic)))
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .orElse(0L);
+    }
+
+    private boolean reads(String group, Topic topic) {
+        return shards.state()
+                .offsets(group)
+                .anyMatch(offset -> offset.partition().topicId() == topic.id());
     }
 
     private long startOfSide(Shard shard, PartitionId id, SegmentLog log) throws IOException {

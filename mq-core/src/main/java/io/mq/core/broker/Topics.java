@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Creates, alters, deletes and describes topics.
@@ -39,6 +40,9 @@ public final class Topics {
     private final Limits limits;
     private final int segmentBytes;
     private final InstantSource clock;
+
+    /** Set once while the broker is assembled: queues are built after topics. */
+    private volatile Function<Topic, CompletableFuture<Void>> beforeDeletion;
 
     Topics(
             Shards shards,
@@ -115,10 +119,17 @@ public final class Topics {
                 .thenCompose(altered -> spread.put(altered).thenApply(told -> altered));
     }
 
+    /** @param preparation a deletion waits for it, and fails where it fails */
+    void beforeDeletion(Function<Topic, CompletableFuture<Void>> preparation) {
+        beforeDeletion = preparation;
+    }
+
     /** Deletes a topic with all its messages and all offsets committed in it; the next checkpoint frees its disk. */
     public CompletableFuture<Topic> delete(String name) {
         Topic topic = state.requireTopic("name", name);
-        return journal.submit(new DeleteTopicCommand(topic.id()))
+        return beforeDeletion
+                .apply(topic)
+                .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
                 // It is gone; a shard that is not told now will be.

@@ -1,6 +1,7 @@
 package io.mq.core.queue;
 
 import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
@@ -8,10 +9,14 @@ import io.mq.core.backlog.Status;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
 import io.mq.core.message.Lane;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +31,8 @@ import java.util.function.UnaryOperator;
  * <p>Safe for use by any thread; nothing here waits.
  */
 final class Copier {
+    private static final Logger LOG = System.getLogger(Copier.class.getName());
+
     private final QueueContext context;
 
     Copier(QueueContext context) {
@@ -85,11 +92,13 @@ final class Copier {
             PartitionId target) {
         List<Source> sources = new ArrayList<>();
         List<Record> copies = new ArrayList<>();
+        List<Item> gone = new ArrayList<>();
         long bytes = 0;
         for (Item item : items) {
             Optional<Record> copy =
                     context.records().content(topic, item.content()).map(record -> copyOf.apply(item, record));
             if (copy.isEmpty()) {
+                gone.add(item);
                 continue;
             }
             int size = RecordCodec.sizeOf(copy.get());
@@ -100,12 +109,39 @@ final class Copier {
             sources.add(new Source(item.offset(), item.content(), size));
             copies.add(copy.get());
         }
-        return copies.isEmpty()
-                ? CompletableFuture.completedFuture(false)
-                : context.submit(
-                        topic,
-                        queue,
-                        new CopyMessagesCommand(
-                                queue, purpose, sources, target, context.host().storable(targetTopic, target, copies)));
+        if (copies.isEmpty()) {
+            return purpose == Purpose.EDIT ? CompletableFuture.completedFuture(false) : giveUp(topic, queue, gone);
+        }
+        RecordBatch batch = purpose == Purpose.KEEP
+                ? context.host().storableInReserve(targetTopic, target, copies)
+                : context.host().storable(targetTopic, target, copies);
+        return context.submit(topic, queue, new CopyMessagesCommand(queue, purpose, sources, target, batch));
+    }
+
+    /** Skips messages whose records are gone. They could never be delivered or copied, and would stop retention for good. */
+    private CompletableFuture<Boolean> giveUp(Topic topic, QueueId queue, List<Item> items) {
+        // Looked up again, because a record is also gone from its old place once it has been copied.
+        Optional<Backlog> present =
+                context.state().backlog(queue.group(), topic, queue.partition().partition());
+        List<Verdict> skips = items.stream()
+                .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
+                        .filter(now ->
+                                now.status() != Status.LEASED && now.content().equals(item.content()))
+                        .isPresent())
+                .map(item -> new Verdict(item.offset(), 0, Verb.SKIP))
+                .toList();
+        if (skips.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        LOG.log(
+                Level.WARNING,
+                "Queue group ''{0}'' skips {1} messages of topic ''{2}'', partition {3}, from offset {4} on: their records cannot be read any more",
+                queue.group(),
+                skips.size(),
+                topic.name(),
+                queue.partition().partition(),
+                skips.get(0).offset());
+        return context.settle(topic, queue, skips)
+                .thenApply(states -> states.stream().anyMatch(Optional::isPresent));
     }
 }

@@ -30,6 +30,9 @@ public interface QueueHost {
     /** The batch as a log of the topic takes it: stamped, and sealed where the shard wants that. Refused while the disk is full. */
     RecordBatch storable(Topic topic, PartitionId log, List<Record> records);
 
+    /** The same for copies that let a log be freed. They may use the disk space that publishing has to leave free. */
+    RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
+
     /** Refuses a record that a producer could not publish to the topic. */
     void requirePublishable(Topic topic, Record record);
 

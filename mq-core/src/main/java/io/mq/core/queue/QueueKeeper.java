@@ -14,6 +14,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -112,7 +113,7 @@ public final class QueueKeeper {
     /**
      * Copies what queues need of a log below an offset, so that retention can take the rest.
      *
-     * @param then runs whenever one of them needs nothing there any more
+     * @param then runs after each step that has not failed, so that a full disk is freed while the copying goes on
      */
     public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
         for (Backlog backlog : users) {
@@ -121,13 +122,16 @@ public final class QueueKeeper {
                     .filter(topic -> backlog.firstNeeded(log) < start)
                     .ifPresent(topic -> chores.start(
                             "copy before retention",
-                            backlog.id(),
+                            Map.entry(backlog.id(), log),
                             () -> copier.keep(topic, backlog, log, start).thenApply(goesOn -> {
-                                if (!goesOn) {
-                                    then.run();
-                                }
+                                then.run();
                                 return goesOn;
                             })));
         }
+    }
+
+    /** Completes when a topic can be deleted without taking unsettled messages of another topic with it. */
+    public CompletableFuture<Void> prepareDeletion(Topic topic) {
+        return DeadLetterDeletion.prepare(context, topic);
     }
 }

@@ -60,6 +60,17 @@ public final class QueueOperations {
                         topic -> context.read(() -> new Browser(context, dispatchers, topic, group).list(request)));
     }
 
+    /** The next unsettled messages, of any queue group, that retention has removed from the partition itself. */
+    public CompletableFuture<KeptMessages.Page> kept(String topic, int partition, long fromOffset) {
+        if (fromOffset < 0) {
+            throw Bounds.invalid("offset", "must not be negative");
+        }
+        return context.host()
+                .caughtUp()
+                .thenCompose(done -> context.read(() ->
+                        new KeptMessages(context, context.state().requireTopic(topic), partition).read(fromOffset)));
+    }
+
     public Triage triage(String topic, String group) {
         return new Triage(context, this, topic, group);
     }

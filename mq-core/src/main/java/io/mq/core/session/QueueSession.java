@@ -6,6 +6,7 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.Fetched;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.DiscardRequest;
@@ -75,10 +76,14 @@ public final class QueueSession {
         return broker.isQueueGroup(group);
     }
 
-    /** Of a group of either kind. */
-    public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change) {
+    /** Of a group of either kind. Adding a topic needs the same permission on it as a first receive. */
+    public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
+        topics.forEach(topic -> grant.require(Operation.CONSUME, Kind.TOPIC, topic));
         if (!grant.allows(Operation.SEEK, Kind.GROUP, group)) {
             grant.require(Operation.CONSUME, Kind.GROUP, group);
+        }
+        if (change.filter().isEmpty()) {
+            topics.forEach(topic -> session.groupAccess().requireFilterCovers(group, topic));
         }
         return session.groupAccess()
                 .whenAlterable(
@@ -87,7 +92,7 @@ public final class QueueSession {
                         () -> audited(
                                 "alter",
                                 group,
-                                () -> broker.groups().configurer().alter(group, change)));
+                                () -> broker.groups().configurer().alter(group, change, topics)));
     }
 
     /** As {@link Queues#receive}. If the caller loses the permission meanwhile, the messages are released without an attempt. */
@@ -137,6 +142,17 @@ public final class QueueSession {
                             .forEach(listed -> session.consumed(
                                     1, listed.message().record().sizeInBytes()));
                     return listing;
+                });
+    }
+
+    /** As {@link QueueOperations#kept}. It names no group, so permission on the topic is enough. */
+    public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
+        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))
+                .thenApply(page -> {
+                    page.messages()
+                            .forEach(kept -> session.consumed(1, kept.record().sizeInBytes()));
+                    return Fetched.of(page);
                 });
     }
 

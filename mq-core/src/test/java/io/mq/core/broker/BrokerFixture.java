@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -117,6 +118,12 @@ public final class BrokerFixture implements AutoCloseable {
 
     public void create(String topic, int partitions) {
         broker.topics().create(topic, partitions, TopicConfig.DEFAULTS).join();
+    }
+
+    /** Deletes a topic as 0.3.0 did, whatever queues need of it. Deletions stay so until the next start. */
+    public void deleteWithoutPreparation(String topic) {
+        broker.topics().beforeDeletion(any -> CompletableFuture.completedFuture(null));
+        broker.topics().delete(topic).join();
     }
 
     static PublishRequest request(String topic, Record record) {

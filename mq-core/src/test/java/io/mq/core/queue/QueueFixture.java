@@ -88,15 +88,23 @@ abstract class QueueFixture {
     }
 
     List<LeasedMessage> receive(int max) {
-        return queues().receive(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), max, Duration.ZERO)
+        return receive(TOPIC, GROUP, max);
+    }
+
+    List<LeasedMessage> receive(String topic, String group, int max) {
+        return queues().receive(new WorkRequest(topic, group, "w", "test", Optional.empty()), max, Duration.ZERO)
                 .thenCompose(Parcel::open)
                 .join();
     }
 
     List<Settlement.Result> settle(List<LeasedMessage> messages, Action action) {
+        return settle(TOPIC, GROUP, messages, action);
+    }
+
+    List<Settlement.Result> settle(String topic, String group, List<LeasedMessage> messages, Action action) {
         return queues().settle(
-                        TOPIC,
-                        GROUP,
+                        topic,
+                        group,
                         messages.stream()
                                 .map(message ->
                                         new Settlement(message.token(), action, Optional.empty(), "no such account"))

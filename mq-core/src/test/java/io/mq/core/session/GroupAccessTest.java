@@ -11,6 +11,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.GroupSettings;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +33,8 @@ class GroupAccessTest extends SessionFixture {
         allow("kim", "consume topic:news");
     }
 
-    private static GroupSettings alter(Session session, String group, String filter, Integer maxAttempts) {
+    private static GroupSettings alter(
+            Session session, String group, String filter, Integer maxAttempts, String... topics) {
         GroupSettings.Change change = new GroupSettings.Change(
                 Optional.empty(),
                 Optional.ofNullable(filter),
@@ -43,7 +45,7 @@ class GroupAccessTest extends SessionFixture {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        return session.queues().alterGroup(group, change).join();
+        return session.queues().alterGroup(group, change, List.of(topics)).join();
     }
 
     private static void seek(Session session, String topic) {
@@ -94,6 +96,17 @@ class GroupAccessTest extends SessionFixture {
 
         alter(admin, "w", "TRUE", null);
         assertThat(receive(admin, "payroll", Duration.ofSeconds(30))).hasSize(1);
+    }
+
+    @Test
+    void addingATopicNeedsConsumeOnItAndAFilterThatCoversIt() {
+        assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", null, 3, "news", "payroll"));
+        assertThat(admin.groups()).isEmpty();
+
+        alter(kim, "w", "FALSE", 3, "news");
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> alter(admin, "w", null, null, "payroll"));
+        assertThat(admin.describeGroup("w").topics()).containsExactly("news");
     }
 
     @Test

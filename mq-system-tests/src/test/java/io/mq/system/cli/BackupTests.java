@@ -66,6 +66,24 @@ abstract class BackupTests extends WithNode {
     }
 
     @Test
+    void unsettledMessagesThatRetentionHasPassedAreSaved() {
+        run("topic create NAME").ok();
+        run("group create NAME --queue --topic NAME --backoff 1h --backoff-max 1h")
+                .ok();
+        run("publish NAME", "old\n").ok();
+        run("consume NAME -g NAME -n 1 --exec false");
+        run("topic alter NAME --retention 1ms").ok();
+        patiently().until(() -> json("topic describe NAME").number("messages") == 0);
+        run("topic alter NAME --retention 1d").ok();
+        run("publish NAME", "new\n").ok();
+
+        run("backup save NAME file").ok();
+        run("backup restore file NAME-copy --groups").ok();
+
+        assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("old\nnew\n");
+    }
+
+    @Test
     void neitherFileNorTopicIsOverwritten() throws IOException {
         topicWith("a\n");
         Files.writeString(file("file"), "precious");

@@ -37,6 +37,7 @@ class CommandLineIT {
         ServerOptions options = ServerOptions.in(directory)
                 .with("mq.tls.accept-plain", "true")
                 .with("mq.access.sign-in", "optional")
+                .with("mq.retention.interval", "500ms")
                 .with("mq.encryption.master-key-file", keys.toString());
         administrator = SecuredDirectory.secure(options);
         node = ServerProcess.start(options);

@@ -1,0 +1,107 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Names;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Prepares the deletion of a dead-letter topic. A redriven message is read from its dead letter, which may be its only record by
+ * then, so it is copied to the side log of its own partition first.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+final class DeadLetterDeletion {
+    private final QueueContext context;
+    private final Copier copier;
+    private final Topic origin;
+    private final Topic letters;
+
+    private DeadLetterDeletion(QueueContext context, Topic origin, Topic letters) {
+        this.context = context;
+        this.copier = new Copier(context);
+        this.origin = origin;
+        this.letters = letters;
+    }
+
+    /** Completes at once for any other topic. Fails with {@link Reason#REDRIVE_UNFINISHED} while a redrive has letters to come to. */
+    static CompletableFuture<Void> prepare(QueueContext context, Topic topic) {
+        return Names.originOfDeadLetters(topic.name())
+                .flatMap(context.state()::topic)
+                .map(origin -> context.host()
+                        .caughtUp()
+                        .thenCompose(done -> new DeadLetterDeletion(context, origin, topic).prepare()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> prepare() {
+        List<Backlog> backlogs = context.state().queueGroups().stream()
+                .flatMap(group -> context.state().backlogs(group, origin).stream())
+                .filter(backlog ->
+                        letters.counterpart(origin, partitionOf(backlog)).isPresent())
+                .toList();
+        backlogs.forEach(this::requireNoRedrive);
+        // The first copy may fail and has destroyed nothing. Truncating then forgets the dead messages, so that none
+        // can be
+        // redriven any more, and the second copy takes those that were redriven in between.
+        return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
+    }
+
+    private void requireNoRedrive(Backlog backlog) {
+        if (backlog.redriveProgress().remaining() > 0 && backlog.count(Status.BURIED) > 0) {
+            // The caller may have no permission to see the group, so it is not named.
+            throw BrokerException.of(
+                    Reason.REDRIVE_UNFINISHED,
+                    "a running or stopped redrive of a queue group still needs dead letters of topic '%s'; let it finish or cancel it, then delete the topic"
+                            .formatted(letters.name()),
+                    Map.of("topic", letters.name()));
+        }
+    }
+
+    private CompletableFuture<Void> copy(List<Backlog> backlogs) {
+        CompletableFuture<Void> copied = CompletableFuture.completedFuture(null);
+        for (Backlog backlog : backlogs) {
+            copied = copied.thenCompose(done -> copy(backlog));
+        }
+        return copied;
+    }
+
+    /** Goes on until a step changes nothing: a copy that retention has overtaken is refused although more may be left. */
+    private CompletableFuture<Void> copy(Backlog backlog) {
+        PartitionId log = logOf(backlog);
+        List<Item> before = backlog.needing(log, Long.MAX_VALUE, 1);
+        if (before.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return copier.keep(origin, backlog, log, Long.MAX_VALUE)
+                .thenCompose(isCopied -> isCopied || !before.equals(backlog.needing(log, Long.MAX_VALUE, 1))
+                        ? copy(backlog)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<?> truncate(List<Backlog> backlogs) {
+        return QueueContext.all(backlogs.stream()
+                .filter(backlog -> backlog.count(Status.BURIED) > 0)
+                .map(this::logOf)
+                .distinct()
+                .map(log -> context.host()
+                        .submit(letters, log.partition(), new AdvanceLogStartCommand(log, Long.MAX_VALUE)))
+                .toList());
+    }
+
+    private PartitionId logOf(Backlog backlog) {
+        return letters.counterpart(origin, partitionOf(backlog)).orElseThrow();
+    }
+
+    private static int partitionOf(Backlog backlog) {
+        return backlog.id().partition().partition();
+    }
+}

@@ -1,0 +1,112 @@
+package io.mq.core.queue;
+
+import io.mq.batch.Record;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import io.mq.core.storage.SegmentLog;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads the messages below a partition's start that its queue groups still hold copies of. For a thread that may wait for the disk.
+ */
+public final class KeptMessages {
+    /** A message that has its dead letter belongs to the dead-letter topic. */
+    private static final Set<Status> KEPT = EnumSet.complementOf(EnumSet.of(Status.BURIED));
+
+    private final QueueContext context;
+    private final Topic topic;
+    private final PartitionId partition;
+
+    /**
+     * @param start the first offset of the partition's log
+     * @param end the offset that its next message gets
+     * @param messages by offset and without edits; none after the last
+     */
+    public record Page(Topic topic, PartitionId partition, long start, long end, List<QueuedRecord> messages) {}
+
+    KeptMessages(QueueContext context, Topic topic, int partition) {
+        this.context = context;
+        this.topic = topic;
+        this.partition = Catalog.require(topic, partition);
+    }
+
+    Page read(long fromOffset) {
+        SegmentLog log = context.state().requireLog(topic, partition);
+        long start = log.start();
+        List<QueuedRecord> messages = new ArrayList<>();
+        long bytes = 0;
+        for (long next = fromOffset; messages.isEmpty() && next < start; ) {
+            NavigableMap<Long, List<Backlog>> holders = holders(next, start);
+            next = holders.isEmpty() ? start : holders.lastKey() + 1;
+            while (!holders.isEmpty() && bytes < QueueContext.BYTES_MAX) {
+                var first = holders.pollFirstEntry();
+                Optional<QueuedRecord> message = read(first.getKey(), first.getValue());
+                message.ifPresent(messages::add);
+                bytes += message.map(kept -> kept.record().sizeInBytes()).orElse(0);
+            }
+        }
+        return new Page(topic, partition, start, log.end(), messages);
+    }
+
+    /** The first kept offsets in a range, each with the backlogs that have it. */
+    private NavigableMap<Long, List<Backlog>> holders(long fromInclusive, long toExclusive) {
+        NavigableMap<Long, List<Backlog>> holders = new TreeMap<>();
+        for (String group : context.state().queueGroups()) {
+            context.state()
+                    .backlog(group, topic, partition.partition())
+                    .ifPresent(backlog -> offsets(backlog, fromInclusive).stream()
+                            .filter(offset -> offset < toExclusive)
+                            .forEach(offset -> holders.computeIfAbsent(offset, none -> new ArrayList<>())
+                                    .add(backlog)));
+            while (holders.size() > QueueContext.MESSAGES_MAX) {
+                holders.pollLastEntry();
+            }
+        }
+        return holders;
+    }
+
+    private static List<Long> offsets(Backlog backlog, long fromInclusive) {
+        return backlog.atOnce(() -> KEPT.stream()
+                .flatMap(status -> backlog.list(status, fromInclusive, QueueContext.MESSAGES_MAX).stream())
+                .map(Item::offset)
+                .toList());
+    }
+
+    /** Empty where every group has settled the message since. */
+    private Optional<QueuedRecord> read(long offset, List<Backlog> holders) {
+        for (Backlog backlog : holders) {
+            // Retention may move the copy between looking it up and reading it.
+            Optional<QueuedRecord> message = read(offset, backlog).or(() -> read(offset, backlog));
+            if (message.isPresent()) {
+                return message;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<QueuedRecord> read(long offset, Backlog backlog) {
+        return backlog.find(offset)
+                .flatMap(item -> unedited(item)
+                        .map(record -> new QueuedRecord(
+                                topic,
+                                partition.partition(),
+                                offset,
+                                Instant.ofEpochMilli(item.appendedAt()),
+                                record)));
+    }
+
+    private Optional<Record> unedited(Item item) {
+        return context.records().content(topic, item.notes().original().orElse(item.content()));
+    }
+}

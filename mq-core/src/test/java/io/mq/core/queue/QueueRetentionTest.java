@@ -1,0 +1,234 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.batch.Records;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What queues keep when retention comes, the disk is full or their dead letters are deleted. */
+class QueueRetentionTest extends QueueFixture {
+    private static final String LETTERS = TOPIC + ".dlq";
+    private static final Duration BEYOND_RETENTION = Duration.ofDays(8);
+
+    private void keepUnsettled() {
+        fixture.broker()
+                .topics()
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(true))))
+                .join();
+    }
+
+    private CompletableFuture<GroupSettings> createQueue(String group, String filter, String... topics) {
+        GroupSettings.Change change = new GroupSettings.Change(
+                Optional.of(GroupRecord.Kind.QUEUE),
+                Optional.of(filter),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        return fixture.broker().groups().configurer().alter(group, change, List.of(topics));
+    }
+
+    /** Returns after a whole pass of retention has begun and ended at the later time. */
+    private void passRetention() {
+        fixture.create("witness", 1);
+        for (int pass = 0; pass < 2; pass++) {
+            long end = fixture.publish("witness", "old").offset() + 1;
+            fixture.passTime(BEYOND_RETENTION);
+            await().until(() -> logStart("witness") == end);
+        }
+    }
+
+    /** Has retention take all of the topic and none of its dead letters. */
+    private void leaveOnlyTheLetters() {
+        fixture.broker()
+                .topics()
+                .alter(
+                        LETTERS,
+                        0,
+                        new TopicConfig(
+                                Optional.of(TopicConfig.FOREVER),
+                                OptionalLong.empty(),
+                                OptionalInt.empty(),
+                                Optional.empty()))
+                .join();
+        fixture.passTime(BEYOND_RETENTION);
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 0);
+    }
+
+    private static void assertRefused(CompletableFuture<?> call, Reason reason) {
+        assertThatThrownBy(call::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PARK", "NACK"})
+    void retentionFreesAFullDiskAndKeepsWhatWasSetAside(Action action) throws IOException {
+        publish(record("set aside"), record("unread"));
+        settle(receive(1), action);
+        fixture.set("mq.storage.free-bytes-min", "1024GiB").restart();
+
+        fixture.passTime(BEYOND_RETENTION);
+
+        await().until(() -> logStart(TOPIC) == 2);
+        fixture.restart();
+        queues().operations()
+                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+        assertThat(texts(receive(5))).containsExactly("set aside");
+    }
+
+    @Test
+    void topicThatKeepsUnsettledMessagesWaitsForItsFirstQueueGroup() {
+        keepUnsettled();
+        createQueue(GROUP, "").join();
+        publish(record("early"));
+
+        passRetention();
+
+        assertThat(texts(receive(5))).containsExactly("early");
+    }
+
+    @Test
+    void groupThatIsCreatedWithItsTopicHoldsRetentionBackBeforeItsFirstWorker() {
+        keepUnsettled();
+        createQueue("late", "", TOPIC).join();
+        publish(record("for both"));
+        settle(receive(1), Action.ACK);
+
+        passRetention();
+
+        assertThat(texts(receive(TOPIC, "late", 5))).containsExactly("for both");
+    }
+
+    @Test
+    void unknownTopicCreatesNoGroup() {
+        assertRefused(createQueue(GROUP, "", TOPIC, "none"), Reason.TOPIC_NOT_FOUND);
+
+        assertThat(fixture.broker().groups().names()).isEmpty();
+    }
+
+    @Test
+    void redrivenMessagesSurviveTheDeletionOfTheirLettersEvenOnAFullDisk() throws IOException {
+        publish(record("parked"), record("ready"));
+        settle(receive(2), Action.REJECT);
+        leaveOnlyTheLetters();
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.PARK);
+        fixture.set("mq.storage.free-bytes-min", "1024GiB").restart();
+
+        fixture.broker().topics().delete(LETTERS).join();
+
+        fixture.restart();
+        queues().operations()
+                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+        assertThat(texts(receive(5))).containsExactly("parked", "ready");
+    }
+
+    @Test
+    void lettersStayWhileARedriveNeedsThem() {
+        publish(3, i -> record("m" + i));
+        settle(receive(3), Action.REJECT);
+        queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1))
+                .join();
+
+        assertRefused(fixture.broker().topics().delete(LETTERS), Reason.REDRIVE_UNFINISHED);
+        passRetention();
+
+        await().until(() -> redrive(RedriveRequest.Action.SHOW).remaining() == 0);
+        assertThat(texts(receive(5))).containsExactly("m0", "m1", "m2");
+    }
+
+    @Test
+    void parkedMessageWhoseRecordIsGoneDoesNotStopRetention() throws IOException {
+        publish(record("lost"));
+        settle(receive(1), Action.REJECT);
+        leaveOnlyTheLetters();
+        redrive(RedriveRequest.Action.START);
+        settle(receive(1), Action.PARK);
+        fixture.deleteWithoutPreparation(LETTERS);
+        fixture.restart();
+
+        publish(record("unread"));
+        fixture.passTime(BEYOND_RETENTION);
+
+        await().until(() -> logStart(TOPIC) == 2);
+        assertThat(figures().count(DeliveryState.PARKED)).isZero();
+    }
+
+    @Test
+    void keptMessagesOfAllGroupsAreReadOnceInOrderAndWithoutEdits() {
+        publish(1200, i -> record("m" + i));
+        settle(receive(1000), Action.PARK);
+        settle(receive(100), Action.NACK);
+        settle(TOPIC, "other", receive(TOPIC, "other", 2), Action.PARK);
+        queues().operations()
+                .edit(TOPIC, GROUP, new MessagePlace(0, 5), Optional.of(Records.bytes("edit")), List.of(), Set.of())
+                .join();
+        fixture.passTime(BEYOND_RETENTION);
+        await().until(() -> logStart(TOPIC) == 1200);
+
+        List<QueuedRecord> kept = new ArrayList<>();
+        List<QueuedRecord> page;
+        do {
+            page = queues().operations().kept(TOPIC, 0, kept.size()).join().messages();
+            kept.addAll(page);
+        } while (!page.isEmpty());
+
+        assertThat(kept)
+                .hasSize(1100)
+                .allMatch(message -> text(message.record()).equals("m" + message.offset()));
+        assertThat(kept).extracting(QueuedRecord::offset).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void deadLetterThatDiesAgainIsRedrivenWithItsOwnHeaders() {
+        publish(record("k", "pay", new Header("mq.dead.custom", "mine")));
+        settle(receive(1), Action.REJECT);
+        createQueue("repair", "mq.dead.group = 'workers'", LETTERS).join();
+        List<LeasedMessage> first = receive(LETTERS, "repair", 1);
+        Record letter = first.get(0).message().record();
+
+        settle(LETTERS, "repair", first, Action.REJECT);
+        queues().operations()
+                .redrive(LETTERS, "repair", RedriveRequest.of(RedriveRequest.Action.START))
+                .join();
+        redrive(RedriveRequest.Action.START);
+
+        assertThat(receive(LETTERS, "repair", 1))
+                .extracting(leased -> leased.message().record())
+                .containsExactly(letter);
+        assertThat(receive(1).get(0).message().record().headers())
+                .containsExactly(new Header("mq.dead.custom", "mine"));
+    }
+}
