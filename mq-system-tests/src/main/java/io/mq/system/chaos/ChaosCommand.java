@@ -1,5 +1,8 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.heavy.HeavyOptions;
+import io.mq.system.chaos.heavy.HeavyReport;
+import io.mq.system.chaos.heavy.HeavyRun;
 import io.mq.system.cluster.LoopbackNetwork;
 import io.mq.system.cluster.NamespaceNetwork;
 import io.mq.system.cluster.Network;
@@ -10,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -37,7 +42,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different on the nodes,",
-            "1 something was, 2 bad option, 3 a cluster did not come back although nothing was broken any more."
+            "1 something was, 2 bad option, 3 a cluster did not come back although nothing was broken any more.",
+            "With --heavy: 0 all rounds were clean, 1 one was not, 2 bad option."
         },
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
@@ -133,6 +139,10 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
     private boolean isHelpWanted;
 
+    /** Null without {@code --heavy}. */
+    @ArgGroup(exclusive = false, heading = "%nHeavy load:%n")
+    private HeavyOptions heavy;
+
     @Spec
     private CommandSpec spec;
 
@@ -163,9 +173,14 @@ public final class ChaosCommand implements Callable<Integer> {
         Path workingDirectory = directory == null ? Files.createTempDirectory("mq-chaos") : directory;
         PrintStream progress = isJsonWanted ? System.err : System.out;
         requireOptionsThatGoTogether();
-        int status = nodes == 1
-                ? runServers(workingDirectory, chosenSeed, progress)
-                : runCluster(workingDirectory, chosenSeed, progress);
+        int status;
+        if (heavy != null) {
+            status = runHeavy(workingDirectory, chosenSeed, progress);
+        } else if (nodes == 1) {
+            status = runServers(workingDirectory, chosenSeed, progress);
+        } else {
+            status = runCluster(workingDirectory, chosenSeed, progress);
+        }
         if (status == 0 && directory == null) {
             deleteTree(workingDirectory);
         }
@@ -173,6 +188,17 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private void requireOptionsThatGoTogether() {
+        if (heavy != null) {
+            for (String option :
+                    List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
+                if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                    throw bad("--heavy has its own clients and faults; leave out " + option);
+                }
+            }
+            heavy.findProblem().ifPresent(problem -> {
+                throw bad(problem);
+            });
+        }
         if (nodes != 1 && nodes != 3 && nodes != 5) {
             throw bad("--nodes=%d: a cluster has 3 or 5 nodes; give one of these, or 1".formatted(nodes));
         }
@@ -210,6 +236,19 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private ParameterException bad(String text) {
         return new ParameterException(spec.commandLine(), text);
+    }
+
+    private int runHeavy(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+        progress.printf(
+                "mq chaos --heavy: %d rounds on %d node(s), seed %d, in %s%n",
+                rounds, nodes, chosenSeed, workingDirectory);
+        Map<String, String> all = new HashMap<>(settings);
+        if (shards > 1) {
+            all.put("mq.cluster.shards", Integer.toString(shards));
+        }
+        HeavyReport report = new HeavyRun(heavy, workingDirectory, nodes, all, progress).run(rounds, chosenSeed);
+        System.out.println(isJsonWanted ? report.toJson() : report.toText());
+        return report.isGood() ? 0 : 1;
     }
 
     private int runServers(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {

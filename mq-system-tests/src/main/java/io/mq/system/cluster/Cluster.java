@@ -49,6 +49,7 @@ public final class Cluster implements Closeable {
      *
      * @param options what they have in common; their directories are below its
      * @param network closed with the cluster
+     * @param count 1 for a node that belongs to no cluster
      */
     public static Cluster launch(ServerOptions options, Network network, int count, Set<Feature> features)
             throws IOException, InterruptedException {
@@ -63,7 +64,7 @@ public final class Cluster implements Closeable {
                     ",", addresses.stream().map(NodeAddress::cluster).toList());
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions ofNode = ofNode(common, options.directory(), network.enter(i), own, seeds);
+                ServerOptions ofNode = ofNode(common, options.directory(), network.enter(i), own, seeds, count);
                 Optional<SmallDisk> disk =
                         features.contains(Feature.DISKS) ? Optional.of(disk(ofNode)) : Optional.empty();
                 cluster.nodes.add(new Node(i, own, ofNode, disk));
@@ -87,16 +88,15 @@ public final class Cluster implements Closeable {
     }
 
     private static ServerOptions ofNode(
-            ServerOptions common, Path directory, List<String> launcher, NodeAddress own, String seeds) {
+            ServerOptions common, Path directory, List<String> launcher, NodeAddress own, String seeds, int count) {
+        List<String> arguments = new ArrayList<>(
+                List.of("--addr", own.grpc(), "--http-addr", own.http(), "--data-dir", "data", "--node-id", own.id()));
+        if (count > 1) {
+            arguments.addAll(List.of("--cluster-addr", own.cluster(), "--cluster-seeds", seeds));
+        }
         return common.inDirectory(directory.resolve(own.id()))
                 .launchedBy(launcher)
-                .withArguments(
-                        "--addr", own.grpc(),
-                        "--http-addr", own.http(),
-                        "--data-dir", "data",
-                        "--node-id", own.id(),
-                        "--cluster-addr", own.cluster(),
-                        "--cluster-seeds", seeds);
+                .withArguments(arguments.toArray(String[]::new));
     }
 
     /** A cluster of one loads what is needed for a larger one. */

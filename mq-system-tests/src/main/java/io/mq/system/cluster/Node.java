@@ -165,8 +165,13 @@ public final class Node {
         });
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return server != null && server.isAlive();
+    }
+
+    /** The line in which its present life, or the log of any, reports that memory ran out. */
+    public Optional<String> findOutOfMemory() {
+        return server == null ? Optional.empty() : server.findOutOfMemory();
     }
 
     /** Whether it says that it is a member which takes calls. */

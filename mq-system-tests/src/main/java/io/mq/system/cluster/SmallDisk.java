@@ -67,6 +67,20 @@ public final class SmallDisk implements Closeable {
         }
     }
 
+    /** Leaves about so many bytes, until {@link #removeFiller()}. */
+    public synchronized void fillUpTo(long freeBytes) throws IOException {
+        Path filler = at.resolve("filler");
+        long filled = Files.exists(filler) ? Files.size(filler) : 0;
+        long missing = at.toFile().getUsableSpace() - freeBytes;
+        if (missing > 0) {
+            Programs.run("fallocate -o %d -l %d %s".formatted(filled, missing, filler));
+        }
+    }
+
+    public void removeFiller() throws IOException {
+        Files.deleteIfExists(at.resolve("filler"));
+    }
+
     /** Unmounts the file system. Nothing may use it any more. */
     @Override
     public void close() throws IOException {

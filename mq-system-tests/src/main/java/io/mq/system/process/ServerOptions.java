@@ -83,7 +83,7 @@ public record ServerOptions(
     }
 
     /** With one more option of the virtual machine. */
-    ServerOptions withJvm(String option) {
+    public ServerOptions withJvm(String option) {
         List<String> more = new ArrayList<>(jvm);
         more.add(option);
         return new ServerOptions(jar, directory, settings, arguments, more, launcher);

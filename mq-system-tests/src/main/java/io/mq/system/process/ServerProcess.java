@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A running {@code mq-server.jar}. What it prints is kept in files beside its data directory. */
@@ -23,6 +24,8 @@ public final class ServerProcess implements Closeable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
 
     private static final String READY = " is ready after ";
+
+    private static final Pattern OUT_OF_MEMORY = Pattern.compile("OutOf(Direct)?Memory(Error:| encountered)");
 
     private final Process process;
     private final Path errors;
@@ -114,6 +117,19 @@ public final class ServerProcess implements Closeable {
     public String errors() {
         try {
             return Files.exists(errors) ? Files.readString(errors) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The line that reports that memory ran out, in the crash report of this process or in the error output. */
+    public Optional<String> findOutOfMemory() {
+        Path crashReport = errors.resolveSibling("hs_err_pid%d.log".formatted(pid()));
+        try {
+            String report = Files.exists(crashReport) ? Files.readString(crashReport, StandardCharsets.ISO_8859_1) : "";
+            return Stream.concat(report.lines(), errors().lines())
+                    .filter(OUT_OF_MEMORY.asPredicate())
+                    .findFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,154 @@
+package io.mq.system.chaos.heavy;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import io.mq.proto.Message;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.StartPosition;
+import io.mq.proto.SubscribeRequest;
+import io.mq.system.cluster.Node;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * A modest application with topics and connections of its own. It sends one small message at a time, and measures from
+ * the first attempt to publish it until its delivery, so that refusals count as delay.
+ */
+abstract class Bystander {
+
+    private static final Duration INTERVAL = Duration.ofMillis(50);
+
+    final Api api;
+    final String topic;
+    private final Round round;
+
+    private Bystander(Round round, Node node, String topic) {
+        this.round = round;
+        this.api = round.own(new Api(node));
+        this.topic = topic;
+    }
+
+    static List<Bystander> at(Round round, Node node) {
+        return List.of(new Subscriber(round, node), new QueueWorker(round, node));
+    }
+
+    /** Publishes a message and returns its offset. */
+    abstract long publish();
+
+    /** Waits for a delivery, and returns whether it had the message at this offset. */
+    abstract boolean receive(long offset);
+
+    /** Creates the topic and sends a first message, which is slow after a start and does not count. */
+    void warmUp() {
+        persist(() -> api.rest("POST", "topics", Map.of("name", topic)));
+        sendOne();
+    }
+
+    void run(StallClock clock) {
+        while (!round.isOver()) {
+            clock.sending();
+            sendOne();
+            clock.delivered();
+            round.pause(INTERVAL);
+        }
+    }
+
+    private void sendOne() {
+        long offset = persist(this::publish);
+        boolean hasArrived = false;
+        while (!hasArrived) {
+            hasArrived = persist(() -> receive(offset));
+        }
+    }
+
+    /** Repeats a call until it succeeds, gets a wrong answer, or the round is over. */
+    final <T> T persist(Supplier<T> call) {
+        while (true) {
+            try {
+                return round.call(call);
+            } catch (FailedCall e) {
+                if (e.kind() == FailedCall.Kind.WRONG) {
+                    throw e;
+                }
+                round.pause(INTERVAL);
+            }
+        }
+    }
+
+    private static final class Subscriber extends Bystander {
+
+        /** Null while there is none. */
+        private Iterator<Message> subscription;
+
+        Subscriber(Round round, Node node) {
+            super(round, node, "bystander-grpc-log");
+        }
+
+        @Override
+        long publish() {
+            return api.grpc()
+                    .publish(PublishRequest.newBuilder()
+                            .setTopic(topic)
+                            .setPayload(ByteString.copyFromUtf8("ping"))
+                            .build())
+                    .getOffset();
+        }
+
+        @Override
+        boolean receive(long offset) {
+            Iterator<Message> open = subscription == null ? subscribe(offset) : subscription;
+            // A subscription that fails is not used again.
+            subscription = null;
+            long delivered = open.next().getOffset();
+            subscription = open;
+            return delivered == offset;
+        }
+
+        private Iterator<Message> subscribe(long offset) {
+            return api.grpc()
+                    .subscribe(SubscribeRequest.newBuilder()
+                            .setTopic(topic)
+                            .setPartition(0)
+                            .setStart(StartPosition.newBuilder().setOffset(offset))
+                            .build());
+        }
+    }
+
+    private static final class QueueWorker extends Bystander {
+
+        QueueWorker(Round round, Node node) {
+            super(round, node, "bystander-rest-queue");
+        }
+
+        @Override
+        long publish() {
+            return api.rest("POST", "topics/%s/messages".formatted(topic), Map.of("payload", "cGluZw=="))
+                    .get("offset")
+                    .getAsLong();
+        }
+
+        @Override
+        boolean receive(long offset) {
+            String group = "topics/%s/groups/%s/".formatted(topic, topic);
+            List<JsonObject> messages = api
+                    .rest("POST", group + "receive", Map.of("max", 10, "wait", "1s", "lease", "1s"))
+                    .getAsJsonArray("messages")
+                    .asList()
+                    .stream()
+                    .map(JsonElement::getAsJsonObject)
+                    .toList();
+            if (messages.isEmpty()) {
+                return false;
+            }
+            List<Map<String, String>> acks = messages.stream()
+                    .map(message -> Map.of("token", message.get("token").getAsString(), "action", "ack"))
+                    .toList();
+            persist(() -> api.rest("POST", group + "settle", Map.of("results", acks)));
+            return messages.stream().anyMatch(message -> message.get("offset").getAsLong() == offset);
+        }
+    }
+}

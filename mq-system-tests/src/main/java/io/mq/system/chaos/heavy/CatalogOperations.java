@@ -1,0 +1,174 @@
+package io.mq.system.chaos.heavy;
+
+import io.mq.proto.CommitOffsetRequest;
+import io.mq.proto.CreateUserRequest;
+import io.mq.proto.DeleteUserRequest;
+import io.mq.proto.FetchOffsetsRequest;
+import io.mq.proto.ListUsersRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishStreamInit;
+import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.SubscribeRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Operations that create very many of something: partitions, topics, groups, streams, roles. */
+final class CatalogOperations {
+
+    private static final int THREADS = 16;
+
+    // The defaults of mq.limits.
+    private static final int PARTITIONS_MAX = 20_000;
+    private static final int TOPIC_PARTITIONS_MAX = 1000;
+    private static final int TOPICS_MAX = 10_000;
+    private static final int GROUPS_MAX = 10_000;
+    private static final int METADATA_CHARS_MAX = 4096;
+    private static final int ROLE_CHARS_MAX = 200;
+
+    /** Below the 1,000 calls of a connection, since each takes a thread here. */
+    private static final int STREAMS_MAX = 500;
+
+    private CatalogOperations() {}
+
+    static void manyPartitions(Application app, Dice dice) {
+        int partitions = dice.upTo(TOPIC_PARTITIONS_MAX);
+        int topics = dice.upTo(Math.min(TOPICS_MAX, PARTITIONS_MAX / partitions));
+        app.begins("%d topics of %d partitions, with a message in each".formatted(topics, partitions));
+        app.inParallel(THREADS, topics, dice, (i, own) -> {
+            Topic topic = app.createTopic("-" + i, partitions);
+            for (int partition = 0; partition < partitions; partition++) {
+                topic.publish(partition, Topic.message(own.bytes(100)));
+            }
+        });
+        listAll(app);
+    }
+
+    private static void listAll(Application app) {
+        for (String list : List.of("topics?pageSize=1000", "groups?pageSize=1000&sort=lag", "overview")) {
+            app.send(api -> api.get(list));
+        }
+    }
+
+    static void manyGroups(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
+        int groups = dice.upTo(GROUPS_MAX);
+        int chars = dice.upTo(METADATA_CHARS_MAX);
+        app.begins("%d groups commit in %d partitions, with metadata of %d characters"
+                .formatted(groups, topic.partitions(), chars));
+        app.inParallel(4 * THREADS, groups, dice, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
+        listAll(app);
+    }
+
+    private static void commitEverywhere(Topic topic, String group, Dice dice, int chars) {
+        Application app = topic.owner();
+        Map<Integer, Integer> metadataHashes = new ConcurrentHashMap<>();
+        app.expect(api -> findLostCommit(api, topic.name(), group, metadataHashes));
+        for (int partition = 0; partition < topic.partitions(); partition++) {
+            String metadata = dice.text(chars);
+            if (dice.oneIn(8)) {
+                Map<String, ?> commit =
+                        Map.of("topic", topic.name(), "partition", partition, "offset", 0, "metadata", metadata);
+                app.send(api -> api.rest("PUT", "groups/%s/offsets".formatted(group), commit));
+            } else {
+                CommitOffsetRequest commit = CommitOffsetRequest.newBuilder()
+                        .setTopic(topic.name())
+                        .setConsumerGroup(group)
+                        .setPartition(partition)
+                        .setMetadata(metadata)
+                        .build();
+                app.send(api -> api.grpc().commitOffset(commit));
+            }
+            metadataHashes.put(partition, metadata.hashCode());
+        }
+    }
+
+    private static Optional<String> findLostCommit(
+            Api api, String topic, String group, Map<Integer, Integer> metadataHashes) {
+        if (metadataHashes.isEmpty()) {
+            return Optional.empty();
+        }
+        FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .build();
+        long kept = api.grpc().fetchOffsets(request).getPartitionsList().stream()
+                .filter(found -> found.hasCommittedOffset()
+                        && Integer.valueOf(found.getMetadata().hashCode())
+                                .equals(metadataHashes.get(found.getPartition())))
+                .count();
+        return Promise.breachIf(
+                kept < metadataHashes.size(),
+                "group %s has %d of its %d commits".formatted(group, kept, metadataHashes.size()));
+    }
+
+    /** Members of one group, lone subscribers and idempotent producers, which all come and go at once. */
+    static void manyStreams(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
+        String group = app.group("");
+        int streams = dice.upTo(STREAMS_MAX);
+        Duration time = Duration.ofSeconds(3);
+        app.begins("%d streams on %d partitions".formatted(streams, topic.partitions()));
+        app.inParallel(streams, streams, dice, (i, own) -> {
+            topic.publish(i % topic.partitions(), Topic.message(own.bytes(100)));
+            if (own.oneIn(3)) {
+                PublishStreamRequest init = PublishStreamRequest.newBuilder()
+                        .setInit(PublishStreamInit.newBuilder()
+                                .setTopic(topic.name())
+                                .setProducerId((long) topic.name().hashCode() << Integer.SIZE | (i + 1)))
+                        .build();
+                app.send(api ->
+                        api.stream(MessageQueueServiceGrpc.getPublishStreamMethod(), List.of(init), time, any -> true));
+            } else {
+                SubscribeRequest subscribe = SubscribeRequest.newBuilder()
+                        .setTopic(topic.name())
+                        .setConsumerGroup(own.oneIn(2) ? group : "")
+                        .build();
+                app.send(api -> api.stream(
+                        MessageQueueServiceGrpc.getSubscribeMethod(), List.of(subscribe), time, any -> true));
+            }
+        });
+    }
+
+    static void manyRoles(Application app, Dice dice) {
+        int users = dice.upTo(100);
+        int rolesMax = dice.upTo(2000);
+        int chars = dice.upTo(ROLE_CHARS_MAX);
+        app.begins("%d users with up to %d roles of %d characters".formatted(users, rolesMax, chars));
+        Map<String, Integer> roleHashes = new ConcurrentHashMap<>();
+        app.expect(api -> {
+            Map<String, Integer> found =
+                    api.admin().listUsers(ListUsersRequest.getDefaultInstance()).getUsersList().stream()
+                            .collect(Collectors.toMap(
+                                    user -> user.getName(), user -> new HashSet<>(user.getRolesList()).hashCode()));
+            return Promise.breachIf(
+                    !found.entrySet().containsAll(roleHashes.entrySet()),
+                    "a user of %s is missing or has other roles".formatted(app.name()));
+        });
+        // A thread for each user, so that the refusal of one does not leave out others.
+        app.inParallel(users, users, dice, (i, own) -> {
+            String user = app.name() + "-" + i;
+            Set<String> roles = IntStream.range(0, own.upTo(rolesMax))
+                    .mapToObj(role -> own.text(chars))
+                    .collect(Collectors.toSet());
+            app.deleteLater(api -> api.admin()
+                    .deleteUser(DeleteUserRequest.newBuilder().setName(user).build()));
+            if (own.oneIn(2)) {
+                app.send(api -> api.restAndDiscard("POST", "access/users", Map.of("name", user, "roles", roles)));
+            } else {
+                app.send(api -> api.admin()
+                        .createUser(CreateUserRequest.newBuilder()
+                                .setName(user)
+                                .addAllRoles(roles)
+                                .build()));
+            }
+            roleHashes.put(user, roles.hashCode());
+        });
+    }
+}

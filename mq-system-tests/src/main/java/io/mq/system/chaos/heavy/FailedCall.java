@@ -1,0 +1,99 @@
+package io.mq.system.chaos.heavy;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.io.IOException;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A failed gRPC call or REST request, classified by whether it is an acceptable answer to a legal request. */
+final class FailedCall extends RuntimeException {
+
+    enum Kind {
+        /** Nothing was stored, and the same call may succeed later. */
+        BUSY,
+        /** Refused by a limit that the answer names. */
+        LIMIT,
+        /** No answer, or an unknown outcome. The bystander and the check of the processes judge that. */
+        UNANSWERED,
+        /** An answer that a legal request must never get. */
+        WRONG
+    }
+
+    private static final long serialVersionUID = 1;
+
+    private static final Set<String> BUSY_REASONS = Set.of("BROKER_BUSY", "DISK_FULL", "NOT_LEADER");
+    private static final Pattern NAMES_A_LIMIT = Pattern.compile("limit|at most|up to|more than|the most");
+    private static final Pattern PROBLEM_REASON = Pattern.compile("\"reason\"\\s*:\\s*\"(\\w+)\"");
+    private static final int TEXT_CHARS_MAX = 500;
+
+    private final Kind kind;
+    private final String reason;
+
+    private FailedCall(Kind kindOfStatus, String reason, String text, Throwable cause) {
+        super(text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX)), cause);
+        this.reason = reason;
+        if (BUSY_REASONS.contains(reason)) {
+            kind = Kind.BUSY;
+        } else {
+            kind = reason.equals("JOURNAL_FAILED") ? Kind.WRONG : kindOfStatus;
+        }
+    }
+
+    static FailedCall of(StatusRuntimeException e) {
+        // A status with a cause was made by the client's own transport, such as INTERNAL for a connection that broke.
+        Kind kind = switch (e.getStatus().getCode()) {
+            case RESOURCE_EXHAUSTED -> Kind.LIMIT;
+            case INVALID_ARGUMENT -> ofInvalid(e.getMessage());
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> Kind.UNANSWERED;
+            default -> e.getCause() == null ? Kind.WRONG : Kind.UNANSWERED;
+        };
+        return new FailedCall(kind, reasonOf(e), e.getMessage(), e);
+    }
+
+    static FailedCall of(String request, int status, String body) {
+        Kind kind = switch (status) {
+            case 413, 429, 507 -> Kind.LIMIT;
+            case 400 -> ofInvalid(body);
+            case 408, 503, 504 -> Kind.UNANSWERED;
+            default -> Kind.WRONG;
+        };
+        Matcher reason = PROBLEM_REASON.matcher(body);
+        return new FailedCall(
+                kind, reason.find() ? reason.group(1) : "", "%d to %s: %s".formatted(status, request, body), null);
+    }
+
+    static FailedCall of(String request, IOException e) {
+        return new FailedCall(Kind.UNANSWERED, "", request + ": " + e, e);
+    }
+
+    private static Kind ofInvalid(String text) {
+        return NAMES_A_LIMIT.matcher(text).find() ? Kind.LIMIT : Kind.WRONG;
+    }
+
+    private static String reasonOf(StatusRuntimeException e) {
+        for (Any detail : StatusProto.fromThrowable(e).getDetailsList()) {
+            if (detail.is(ErrorInfo.class)) {
+                try {
+                    return detail.unpack(ErrorInfo.class).getReason();
+                } catch (InvalidProtocolBufferException damaged) {
+                    throw new IllegalStateException("the details of '%s' cannot be read".formatted(e), damaged);
+                }
+            }
+        }
+        return "";
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** One of docs/reference/errors.md; empty where the failure has none. */
+    String reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,302 @@
+package io.mq.system.chaos.heavy;
+
+import io.mq.system.chaos.heavy.Round.Finding;
+import io.mq.system.cluster.Cluster;
+import io.mq.system.cluster.Cluster.Feature;
+import io.mq.system.cluster.LoopbackNetwork;
+import io.mq.system.cluster.Node;
+import io.mq.system.cluster.SmallDisk;
+import io.mq.system.cluster.StuckException;
+import io.mq.system.process.ClassArchive;
+import io.mq.system.process.ServerOptions;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Rounds of heavy load, kill -9, restart and check, on one node or on a cluster. */
+public final class HeavyRun {
+
+    private static final int OPERATIONS_PER_ROUND = 3;
+    private static final int DELETING_THREADS = 8;
+    private static final long POLL_MILLIS = 100;
+    private static final Duration SCRAPE_INTERVAL = Duration.ofMillis(500);
+
+    /** As long as several nodes take to boot on two busy cores. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+
+    /** After a start, replicas may be behind and due messages on their way. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
+
+    private final HeavyOptions options;
+    private final Path directory;
+    private final int nodes;
+    private final Map<String, String> settings;
+    private final PrintStream progress;
+
+    /** Those of the round before. Their data stays for a second round, beside the new load and through its kill. */
+    private List<Application> previous = List.of();
+
+    /** Of older applications. They run as part of the load, and what a kill interrupts goes on in the next round. */
+    private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
+
+    private long promisesChecked;
+    private Duration longestStall = Duration.ZERO;
+
+    public HeavyRun(
+            HeavyOptions options, Path directory, int nodes, Map<String, String> settings, PrintStream progress) {
+        this.options = options;
+        this.directory = directory;
+        this.nodes = nodes;
+        this.settings = settings;
+        this.progress = progress;
+    }
+
+    /** Ends after the first round that finds something. */
+    public HeavyReport run(int rounds, long seed) throws IOException, InterruptedException {
+        List<Operation> operations = possibleOperations();
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        if (operations.contains(Operation.FULL_DISK)) {
+            features.add(Feature.DISKS);
+        }
+        if (ClassArchive.isWorthIt(rounds)) {
+            features.add(Feature.QUICK_STARTS);
+        }
+        try (Cluster cluster = Cluster.launch(serverOptions(), new LoopbackNetwork(), nodes, features)) {
+            Round round = new Round(cluster.nodes());
+            awaitReady(cluster, round);
+            int number = 0;
+            while (number < rounds && round.findings().isEmpty()) {
+                number++;
+                round = new Round(cluster.nodes());
+                play(cluster, round, number, operations, new Dice(HeavyReport.seedOfRound(seed, number)));
+            }
+            return new HeavyReport(
+                    seed,
+                    number,
+                    promisesChecked,
+                    longestStall.toMillis(),
+                    round.findings(),
+                    previous.stream().map(Application::toString).toList(),
+                    directory.toString());
+        }
+    }
+
+    private List<Operation> possibleOperations() {
+        if (!options.operations.isEmpty()) {
+            return options.operations;
+        }
+        List<Operation> all = new ArrayList<>(List.of(Operation.values()));
+        if (!SmallDisk.isPossible()) {
+            all.remove(Operation.FULL_DISK);
+            progress.println("left out: full-disk, which needs root, mkfs.ext4 and loop devices");
+        }
+        return all;
+    }
+
+    /** All limits keep their defaults. Background work comes often enough to meet the load of each round. */
+    private ServerOptions serverOptions() {
+        ServerOptions server = ServerOptions.in(directory)
+                .withJvm("-Xmx256m")
+                .withJvm("-XX:+CrashOnOutOfMemoryError")
+                .with("mq.checkpoint.interval", "3s")
+                .with("mq.retention.interval", "1s")
+                .with("mq.storage.segment-bytes", "8MiB")
+                .with(settings);
+        return options.serverJar == null ? server : server.withJar(options.serverJar);
+    }
+
+    private void play(Cluster cluster, Round round, int number, List<Operation> operations, Dice dice)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        Node victim = dice.oneOf(cluster.nodes());
+        startObservers(round, dice.oneOf(cluster.nodes()));
+        List<Application> applications = new ArrayList<>();
+        List<CompletableFuture<Void>> load = startDeletions(round);
+        for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
+            Operation operation = dice.oneOf(operations);
+            Application app =
+                    new Application("r%d.%d-%s".formatted(number, i, operation), round, dice.oneOf(cluster.nodes()));
+            Dice own = dice.split();
+            applications.add(app);
+            load.add(round.start(app.name(), () -> operation.run(app, own)));
+        }
+        awaitLoad(round, load, Duration.ofMillis(dice.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
+        reportDeaths(round);
+        round.endByKilling(victim);
+        Duration stall = judgeStalls(round);
+        if (round.findings().isEmpty()) {
+            restartAndCheck(cluster, round, victim, applications, operations.contains(Operation.FULL_DISK));
+        }
+        previous.forEach(app -> deletions.addAll(app.deletions()));
+        previous = applications;
+        progress.printf(
+                "round %d: %s; %d s, bystander delay %d ms, refusals %s%n",
+                number,
+                applications.stream().map(Application::name).toList(),
+                Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+                stall.toMillis(),
+                round.refusals());
+    }
+
+    private void startObservers(Round round, Node bystandersNode) throws InterruptedException {
+        for (Bystander bystander : Bystander.at(round, bystandersNode)) {
+            CompletableFuture<Void> warmUp = round.start(bystander.topic, bystander::warmUp);
+            awaitLoad(round, List.of(warmUp), CATCH_UP_TIMEOUT);
+            if (warmUp.isDone()) {
+                StallClock clock = round.stallClock(bystander.topic);
+                var unused = round.start(bystander.topic, () -> bystander.run(clock));
+            } else {
+                round.report(Finding.STALLED, bystander.topic + " got no message through before the load began");
+            }
+        }
+        for (Node node : round.nodes()) {
+            Api api = round.own(new Api(node));
+            var unused = round.start("metrics of " + node.id(), () -> watchBudget(round, node, api));
+        }
+    }
+
+    private static void watchBudget(Round round, Node node, Api api) {
+        while (!round.isOver()) {
+            try {
+                MemoryShares.findExceeded(round.call(api::metrics))
+                        .forEach(excess -> round.report(Finding.OVER_BUDGET, node.id() + ": " + excess));
+            } catch (FailedCall e) {
+                if (e.kind() == FailedCall.Kind.WRONG) {
+                    throw e;
+                }
+            }
+            round.pause(SCRAPE_INTERVAL);
+        }
+    }
+
+    private List<CompletableFuture<Void>> startDeletions(Round round) {
+        Api api = round.own(new Api(round.nodes().get(0)));
+        List<CompletableFuture<Void>> threads = new ArrayList<>();
+        for (int i = 0; i < DELETING_THREADS; i++) {
+            threads.add(round.start("deletions", () -> {
+                for (Consumer<Api> next = deletions.poll(); next != null; next = deletions.poll()) {
+                    delete(round, api, next);
+                }
+            }));
+        }
+        return threads;
+    }
+
+    private void delete(Round round, Api api, Consumer<Api> deletion) {
+        try {
+            round.call(() -> Application.ifPresent(() -> deletion.accept(api)));
+        } catch (RuntimeException e) {
+            deletions.add(deletion);
+            throw e;
+        }
+    }
+
+    /** Waits until the clients are done, the time is over, or a node has died. */
+    private static void awaitLoad(Round round, List<CompletableFuture<Void>> clients, Duration time)
+            throws InterruptedException {
+        long end = System.nanoTime() + time.toNanos();
+        while (end - System.nanoTime() > 0
+                && !clients.stream().allMatch(CompletableFuture::isDone)
+                && round.nodes().stream().allMatch(Node::isAlive)) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** A node that is writing its crash report is still alive, and one without direct memory may stay so. */
+    private static void reportDeaths(Round round) {
+        for (Node node : round.nodes()) {
+            Optional<String> outOfMemory = node.findOutOfMemory();
+            if (outOfMemory.isPresent() || !node.isAlive()) {
+                round.report(Finding.DIED, node.id() + ": " + outOfMemory.orElse("the process ended by itself"));
+            }
+        }
+    }
+
+    private Duration judgeStalls(Round round) {
+        Duration longest = Duration.ZERO;
+        for (Map.Entry<String, Duration> bystander : round.longestStalls().entrySet()) {
+            Duration stall = bystander.getValue();
+            if (stall.compareTo(Duration.ofSeconds(options.stallSeconds)) > 0) {
+                round.report(Finding.STALLED, "%s waited %d ms".formatted(bystander.getKey(), stall.toMillis()));
+            }
+            longest = stall.compareTo(longest) > 0 ? stall : longest;
+        }
+        longestStall = longest.compareTo(longestStall) > 0 ? longest : longestStall;
+        return longest;
+    }
+
+    private void restartAndCheck(
+            Cluster cluster, Round round, Node victim, List<Application> applications, boolean hasDisks)
+            throws IOException, InterruptedException {
+        if (hasDisks) {
+            for (Node node : cluster.nodes()) {
+                node.disk().removeFiller();
+            }
+        }
+        cluster.start(victim);
+        if (awaitReady(cluster, round)) {
+            try (Api api = new Api(victim)) {
+                check(round, api, previous);
+                check(round, api, applications);
+            }
+        }
+        reportDeaths(round);
+    }
+
+    private static boolean awaitReady(Cluster cluster, Round round) throws InterruptedException {
+        try {
+            cluster.awaitReady(START_TIMEOUT);
+            return true;
+        } catch (StuckException e) {
+            round.report(Finding.NO_RESTART, e.getMessage());
+            return false;
+        }
+    }
+
+    private void check(Round round, Api api, List<Application> applications) throws InterruptedException {
+        for (Application app : applications) {
+            for (Promise promise : app.promises()) {
+                Optional<String> breach = findLastingBreach(round, api, promise);
+                if (breach.isPresent()) {
+                    round.report(Finding.LOST, "%s (of %s)".formatted(breach.get(), app));
+                    return;
+                }
+                promisesChecked++;
+            }
+        }
+    }
+
+    private static Optional<String> findLastingBreach(Round round, Api api, Promise promise)
+            throws InterruptedException {
+        long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        while (true) {
+            Optional<String> breach;
+            try {
+                breach = Api.attempt(() -> promise.findBreach(api));
+            } catch (FailedCall e) {
+                breach = Optional.of("it cannot be read: " + e.getMessage());
+                if (e.reason().equals("INTERNAL")) {
+                    return breach;
+                }
+            }
+            if (breach.isEmpty()
+                    || System.nanoTime() - end > 0
+                    || !round.nodes().stream().allMatch(Node::isAlive)) {
+                return breach;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+}

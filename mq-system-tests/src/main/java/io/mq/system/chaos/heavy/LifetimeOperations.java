@@ -1,0 +1,215 @@
+package io.mq.system.chaos.heavy;
+
+import static io.mq.system.chaos.Calls.millis;
+
+import com.google.protobuf.ByteString;
+import io.mq.batch.Compression;
+import io.mq.proto.DeleteTopicRequest;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.DescribeTopicRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.Message;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.Record;
+import io.mq.proto.RecordBatch;
+import io.mq.proto.Settlement;
+import io.mq.proto.SubscribeRequest;
+import io.mq.proto.TopicConfig;
+import io.mq.proto.TopicDescription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Operations in which messages come late or go early: schedules, expiry, retention, deletion and a full disk. */
+final class LifetimeOperations {
+
+    private static final int THREADS = 4;
+    private static final int BATCHES_MAX = 100;
+    private static final int MEGABYTE = 1 << 20;
+    private static final int TTL_MILLIS_MAX = 1000;
+    private static final int DUE_SOON_MILLIS_MAX = 3000;
+    private static final Duration DELAY_MAX = Duration.ofDays(365);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The default of {@code mq.storage.free-bytes-min}. */
+    private static final long DISK_RESERVE_BYTES = 512L * MEGABYTE;
+
+    private LifetimeOperations() {}
+
+    static void scheduledMessages(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(64));
+        int bytes = dice.oneIn(3) ? dice.upTo(MEGABYTE) : dice.upTo(100);
+        int count = dice.upTo(Math.min(2000, MEGABYTE / bytes));
+        int batches = dice.upTo(BATCHES_MAX);
+        app.begins("%d scheduled batches of %d records of %d bytes in %d partitions"
+                .formatted(batches, count, bytes, topic.partitions()));
+        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(dice.bytes(bytes)));
+        AtomicLong dueSoon = new AtomicLong();
+        AtomicLong all = new AtomicLong();
+        app.expect(api -> {
+            TopicDescription found = describe(api, topic);
+            return Promise.breachIf(
+                    found.getMessages() < dueSoon.get() || found.getMessages() + found.getScheduled() < all.get(),
+                    "%s: %s messages were scheduled and %s of them are due, but it has %d and %d scheduled"
+                            .formatted(topic.name(), all, dueSoon, found.getMessages(), found.getScheduled()));
+        });
+        app.inParallel(THREADS, batches, dice, (i, own) -> {
+            boolean isDueSoon = own.oneIn(2);
+            long delayMillis =
+                    isDueSoon ? own.upTo(DUE_SOON_MILLIS_MAX) : 1000L * own.upTo((int) DELAY_MAX.toSeconds());
+            app.send(api -> api.grpc()
+                    .publishBatch(PublishBatchRequest.newBuilder()
+                            .setTopic(topic.name())
+                            .setBatch(batch)
+                            .setDelay(millis(delayMillis))
+                            .build()));
+            all.addAndGet(count);
+            dueSoon.addAndGet(isDueSoon ? count : 0);
+        });
+    }
+
+    private static TopicDescription describe(Api api, Topic topic) {
+        return api.grpc()
+                .describeTopic(
+                        DescribeTopicRequest.newBuilder().setName(topic.name()).build())
+                .getTopic();
+    }
+
+    /** Batches in which all messages but the last expire before the restart is over. */
+    static void expiringMessages(Application app, Dice dice) {
+        // The ledger cannot check this topic: a fetch cuts expired messages out of their batches.
+        Topic topic = app.createTopic(
+                "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
+        int count = 1 + dice.upTo(10_000);
+        int batches = dice.upTo(BATCHES_MAX);
+        Compression compression = dice.oneOf(List.of(Compression.values()));
+        app.begins("%d batches of %d records with a ttl, compression %s".formatted(batches, count, compression));
+        Record lasting = Topic.message(dice.bytes(10));
+        Record expiring = lasting.toBuilder()
+                .putHeaders("mq.ttl", Integer.toString(dice.upTo(TTL_MILLIS_MAX)))
+                .build();
+        RecordBatch batch = Topic.batch(compression, count, i -> i == count - 1 ? lasting : expiring);
+        app.expect(api -> findBreachOfExpiry(api, topic, count));
+        for (int i = 0; i < batches; i++) {
+            topic.publish(0, batch);
+        }
+        app.round().pause(Duration.ofMillis(TTL_MILLIS_MAX));
+        Reader.readTogether(topic, dice);
+    }
+
+    private static Optional<String> findBreachOfExpiry(Api api, Topic topic, int batchSize) {
+        long batches = topic.ledger().messages() / batchSize;
+        AtomicLong delivered = new AtomicLong();
+        if (batches > 0) {
+            api.stream(
+                    MessageQueueServiceGrpc.getSubscribeMethod(),
+                    List.of(SubscribeRequest.newBuilder().setTopic(topic.name()).build()),
+                    READ_TIMEOUT,
+                    message -> message.getOffset() == (delivered.get() + 1) * batchSize - 1
+                            && delivered.incrementAndGet() < batches);
+        }
+        return Promise.breachIf(
+                delivered.get() < batches,
+                "%s: after %s of %d messages without a ttl, one is missing or an expired one is delivered"
+                        .formatted(topic.name(), delivered, batches));
+    }
+
+    static void shortRetention(Application app, Dice dice) {
+        TopicConfig.Builder config = dice.oneIn(2)
+                ? TopicConfig.newBuilder().setRetention(millis(1000))
+                : TopicConfig.newBuilder().setRetentionBytes(dice.upTo(MEGABYTE));
+        Topic topic = app.createTopic("", dice.upTo(THREADS), config.build());
+        parkOneMessage(topic, dice);
+        publishMegabytes(topic, dice, dice.upTo(BATCHES_MAX));
+    }
+
+    /** The disk fills while producers go on, and an operator shortens the retention to get out of it. */
+    static void fullDisk(Application app, Dice dice) {
+        Topic topic = app.createTopic(
+                "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
+        parkOneMessage(topic, dice);
+        publishMegabytes(topic, dice, 16);
+        int spareMegabytes = dice.between(-32, 32);
+        app.begins("the disk is filled to %d MiB above its reserve".formatted(spareMegabytes));
+        app.round().fillDisks(DISK_RESERVE_BYTES + (long) spareMegabytes * MEGABYTE);
+        app.inParallel(2, 2, dice, (i, own) -> {
+            if (i == 0) {
+                publishMegabytes(topic, own, 64);
+            } else {
+                app.round().pause(Duration.ofSeconds(2));
+                app.send(api ->
+                        api.rest("PATCH", "topics/" + topic.name(), Map.of("config", Map.of("retentionBytes", 1))));
+            }
+        });
+    }
+
+    /** Retention has to copy a parked message out of its way. */
+    private static void parkOneMessage(Topic topic, Dice dice) {
+        Application app = topic.owner();
+        String group = QueueOperations.createQueueGroup(app, "");
+        ByteString payload = dice.bytes(dice.upTo(Topic.MESSAGE_BYTES_MAX));
+        app.begins("parks a message of %d bytes".formatted(payload.size()));
+        topic.publish(0, Topic.message(payload));
+        for (Message message : QueueOperations.receive(topic, group, 1)) {
+            Settlement park = Settlement.newBuilder()
+                    .setToken(message.getToken())
+                    .setAction(Settlement.Action.PARK)
+                    .build();
+            if (QueueOperations.settle(topic, group, List.of(park)).get(0)) {
+                ListQueuedMessagesRequest parked = ListQueuedMessagesRequest.newBuilder()
+                        .setTopic(topic.name())
+                        .setConsumerGroup(group)
+                        .setState(DeliveryState.PARKED)
+                        .build();
+                app.expect(api -> Promise.breachIf(
+                        api.grpc().listQueuedMessages(parked).getMessagesList().stream()
+                                .noneMatch(
+                                        found -> found.getMessage().getPayload().equals(payload)),
+                        "group %s: its parked message is missing or different".formatted(group)));
+            }
+        }
+    }
+
+    private static void publishMegabytes(Topic topic, Dice dice, int megabytes) {
+        int count = dice.upTo(10_000);
+        topic.owner().begins("%d batches of 1 MiB with %d records".formatted(megabytes, count));
+        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(dice.bytes(MEGABYTE / count)));
+        topic.owner().inParallel(THREADS, megabytes, dice, (i, own) -> topic.publish(i % topic.partitions(), batch));
+    }
+
+    /** Deletes a topic under its producers and readers. */
+    static void deletionUnderLoad(Application app, Dice dice) {
+        Topic topic = app.createTopic(
+                "",
+                dice.upTo(64),
+                TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
+        Record message = Topic.message(dice.bytes(dice.upTo(MEGABYTE)));
+        String group = app.group("");
+        int clients = 1 + dice.upTo(16);
+        app.begins("%d clients with messages of %d bytes in %d partitions"
+                .formatted(clients, message.getPayload().size(), topic.partitions()));
+        app.inParallel(clients + 1, clients + 1, dice, (i, own) -> {
+            if (i == clients) {
+                app.round().pause(Duration.ofMillis(own.upTo(2000)));
+                app.send(api -> api.grpc()
+                        .deleteTopic(DeleteTopicRequest.newBuilder()
+                                .setName(topic.name())
+                                .build()));
+                app.expect(api -> Promise.breachIf(
+                        Application.ifPresent(() -> describe(api, topic)), topic.name() + " was deleted and is back"));
+                return;
+            }
+            Application.ifPresent(() -> {
+                for (int step = 0; step < 8; step++) {
+                    int partition = own.between(0, topic.partitions() - 1);
+                    Reader reader = own.oneOf(List.of(Reader.values()));
+                    topic.publish(partition, message);
+                    app.send(api -> reader.read(api, topic, partition, group, Duration.ofMillis(500)));
+                }
+            });
+        });
+    }
+}

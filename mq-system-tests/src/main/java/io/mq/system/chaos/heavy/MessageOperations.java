@@ -1,0 +1,106 @@
+package io.mq.system.chaos.heavy;
+
+import static io.mq.system.chaos.heavy.Topic.MESSAGE_BYTES_MAX;
+
+import com.google.protobuf.ByteString;
+import io.mq.batch.Compression;
+import io.mq.proto.Record;
+import io.mq.proto.RecordBatch;
+import io.mq.proto.TopicConfig;
+import java.util.List;
+
+/** Operations that publish messages of an extreme shape, and then read them in every way. */
+final class MessageOperations {
+
+    /** What one operation publishes at the most: half of the heap, and little enough for a round of seconds. */
+    private static final int VOLUME_BYTES_MAX = 128 << 20;
+
+    private static final int MESSAGES_MAX = 2000;
+    private static final int PUBLISHERS_MAX = 16;
+    private static final int PARTITIONS_MAX = 8;
+
+    // The defaults of mq.limits.
+    private static final int HEADERS_MAX = 1000;
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+    private static final int KEY_BYTES_MAX = 64 << 10;
+
+    /** Tags and lengths of a record with a payload of less than 126 bytes. */
+    private static final int TINY_RECORD_OVERHEAD_BYTES = 4;
+
+    private MessageOperations() {}
+
+    static void largeMessages(Application app, Dice dice) {
+        Record message = Topic.message(dice.bytes(dice.upTo(MESSAGE_BYTES_MAX)));
+        app.begins("payloads of %d bytes".formatted(message.getPayload().size()));
+        publishAndRead(app, dice, message);
+    }
+
+    static void headersAndKeys(Application app, Dice dice) {
+        int headers = dice.upTo(HEADERS_MAX);
+        int valueChars = Math.max(0, dice.upTo(HEADER_BYTES_MAX) / headers - "h999".length());
+        Record.Builder message = Record.newBuilder().setKey(dice.bytes(dice.upTo(KEY_BYTES_MAX)));
+        for (int i = 0; i < headers; i++) {
+            message.putHeaders("h" + i, dice.letters(valueChars));
+        }
+        app.begins("%d headers of %d characters, keys of %d bytes"
+                .formatted(headers, valueChars, message.getKey().size()));
+        publishAndRead(app, dice, message.build());
+    }
+
+    private static void publishAndRead(Application app, Dice dice, Record template) {
+        int count = dice.upTo(Math.min(MESSAGES_MAX, VOLUME_BYTES_MAX / template.getSerializedSize()));
+        int publishers = dice.upTo(PUBLISHERS_MAX);
+        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX));
+        app.begins("%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
+        app.inParallel(publishers, count, dice, (i, own) -> {
+            Record message = withOwnKey(template, own);
+            if (own.oneIn(2)) {
+                topic.publish(i % topic.partitions(), message);
+            } else {
+                topic.publishOverRest(i % topic.partitions(), message, own.oneIn(2));
+            }
+        });
+        Reader.readTogether(topic, dice);
+    }
+
+    private static Record withOwnKey(Record template, Dice dice) {
+        return template.hasKey()
+                ? template.toBuilder()
+                        .setKey(dice.bytes(template.getKey().size()))
+                        .build()
+                : template;
+    }
+
+    static void tinyRecords(Application app, Dice dice) {
+        Record record = Topic.message(dice.bytes(dice.between(0, 16)));
+        int count = dice.upTo(MESSAGE_BYTES_MAX
+                / (TINY_RECORD_OVERHEAD_BYTES + record.getPayload().size()));
+        publishBatchesAndRead(app, dice, dice.oneOf(List.of(Compression.values())), count, record);
+    }
+
+    /** A few kilobytes on the wire and on disk, and up to the largest batch once decompressed. */
+    static void compressedBatches(Application app, Dice dice) {
+        Record record = Topic.message(ByteString.copyFrom(new byte[dice.upTo(MESSAGE_BYTES_MAX)]));
+        int count = Math.max(1, MESSAGE_BYTES_MAX / (record.getSerializedSize() + Long.BYTES));
+        publishBatchesAndRead(app, dice, dice.oneOf(List.of(Compression.LZ4, Compression.ZSTD)), count, record);
+    }
+
+    private static void publishBatchesAndRead(
+            Application app, Dice dice, Compression compression, int count, Record record) {
+        RecordBatch batch = Topic.batch(compression, count, i -> record);
+        TopicConfig config =
+                TopicConfig.newBuilder().setValidateCompressed(dice.oneIn(2)).build();
+        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX), config);
+        int batches = topic.partitions() * dice.between(1, 2);
+        app.begins("%d batches of %d records of %d bytes to %d partitions, compression %s, validated %s"
+                .formatted(
+                        batches,
+                        count,
+                        record.getPayload().size(),
+                        topic.partitions(),
+                        compression,
+                        config.getValidateCompressed()));
+        app.inParallel(topic.partitions(), batches, dice, (i, own) -> topic.publish(i % topic.partitions(), batch));
+        Reader.readTogether(topic, dice);
+    }
+}

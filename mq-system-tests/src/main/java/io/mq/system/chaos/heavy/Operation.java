@@ -1,0 +1,42 @@
+package io.mq.system.chaos.heavy;
+
+import java.util.Locale;
+import java.util.function.BiConsumer;
+
+/** The legal but heavy things that an application may do in a round. */
+enum Operation {
+    LARGE_MESSAGES(MessageOperations::largeMessages),
+    TINY_RECORDS(MessageOperations::tinyRecords),
+    COMPRESSED_BATCHES(MessageOperations::compressedBatches),
+    HEADERS_AND_KEYS(MessageOperations::headersAndKeys),
+    FAILING_WORKERS(QueueOperations::failingWorkers),
+    MANY_KEYS(QueueOperations::manyKeys),
+    MANY_PARTITIONS(CatalogOperations::manyPartitions),
+    MANY_GROUPS(CatalogOperations::manyGroups),
+    MANY_STREAMS(CatalogOperations::manyStreams),
+    MANY_ROLES(CatalogOperations::manyRoles),
+    SCHEDULED(LifetimeOperations::scheduledMessages),
+    EXPIRING(LifetimeOperations::expiringMessages),
+    SHORT_RETENTION(LifetimeOperations::shortRetention),
+    DELETION(LifetimeOperations::deletionUnderLoad),
+    FULL_DISK(LifetimeOperations::fullDisk),
+    SLOW_CLIENTS(SlowClientOperations::slowClients),
+    DEAD_CLIENTS(SlowClientOperations::deadClients);
+
+    @SuppressWarnings("ImmutableEnumChecker") // References to static methods have no state.
+    private final BiConsumer<Application, Dice> body;
+
+    Operation(BiConsumer<Application, Dice> body) {
+        this.body = body;
+    }
+
+    void run(Application app, Dice dice) {
+        body.accept(app, dice);
+    }
+
+    /** As on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

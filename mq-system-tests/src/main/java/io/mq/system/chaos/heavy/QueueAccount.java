@@ -1,0 +1,64 @@
+package io.mq.system.chaos.heavy;
+
+import com.google.protobuf.TextFormat;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.QueueFigures;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** Holds a queue group's statistics against what was published to its topic and what its workers settled. Thread-safe. */
+final class QueueAccount implements Promise {
+
+    private final String group;
+    private final LongSupplier published;
+
+    private long acksSent;
+    private long acksConfirmed;
+
+    /** @param published how many messages the group's only topic has acknowledged */
+    QueueAccount(String group, LongSupplier published) {
+        this.group = group;
+        this.published = published;
+    }
+
+    /** To be called before the request, since a kill may leave it carried out and unanswered. */
+    synchronized void sendingAcks(long count) {
+        acksSent += count;
+    }
+
+    synchronized void confirmedAcks(long count) {
+        acksConfirmed += count;
+    }
+
+    @Override
+    public Optional<String> findBreach(Api api) {
+        return compareWith(api
+                .grpc()
+                .describeConsumerGroup(DescribeConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup(group)
+                        .build())
+                .getQueuesList()
+                .stream()
+                .findFirst()
+                .orElse(QueueFigures.getDefaultInstance()));
+    }
+
+    synchronized Optional<String> compareWith(QueueFigures queue) {
+        long done = queue.getAcknowledged();
+        long open = queue.getReady()
+                + queue.getLeased()
+                + queue.getDelayed()
+                + queue.getBlocked()
+                + queue.getParked()
+                + queue.getDead();
+        return Promise.breachIf(
+                done < acksConfirmed || done > acksSent || done + open < published.getAsLong(),
+                "group %s: %d messages were published, %d acks sent and %d confirmed, but the group has {%s}"
+                        .formatted(
+                                group,
+                                published.getAsLong(),
+                                acksSent,
+                                acksConfirmed,
+                                TextFormat.printer().emittingSingleLine(true).printToString(queue)));
+    }
+}

@@ -1,0 +1,213 @@
+package io.mq.system.chaos.heavy;
+
+import static io.mq.system.chaos.Calls.millis;
+
+import com.google.gson.JsonElement;
+import com.google.protobuf.ByteString;
+import io.mq.batch.Compression;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.Message;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.Record;
+import io.mq.proto.RedriveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Operations that make the state of queue groups large. */
+final class QueueOperations {
+
+    private static final int GROUPS_MAX = 10;
+    private static final int PARTITIONS_MAX = 64;
+    private static final int REASON_CHARS_MAX = 1000;
+    private static final int KEYED_MESSAGES_MAX = 100_000;
+    private static final int WORKERS_MAX = 8;
+
+    /** More than a round has time for; it bounds the work where messages come back for ever. */
+    private static final int RECEIVES_MAX = 500;
+
+    private static final List<Action> FAILURES = List.of(Action.NACK, Action.REJECT, Action.PARK);
+
+    private QueueOperations() {}
+
+    /** An outage downstream: every group fails every message with a long reason, and an operator then redrives. */
+    static void failingWorkers(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX));
+        int perPartition = dice.upTo(Reader.MESSAGES_MAX);
+        int groups = dice.upTo(GROUPS_MAX);
+        int reasonChars = dice.upTo(REASON_CHARS_MAX);
+        List<Action> actions = dice.oneIn(3)
+                ? List.of(Action.ACK, Action.RELEASE, Action.NACK, Action.REJECT, Action.PARK)
+                : List.of(dice.oneOf(FAILURES));
+        app.begins("%d groups settle %d messages in each of %d partitions by %s, with reasons of %d characters"
+                .formatted(groups, perPartition, topic.partitions(), actions, reasonChars));
+        app.inParallel(
+                WORKERS_MAX,
+                topic.partitions(),
+                dice,
+                (partition, own) -> topic.publish(
+                        partition, Topic.batch(Compression.NONE, perPartition, i -> Topic.message(own.bytes(20)))));
+        app.inParallel(groups, groups, dice, (i, own) -> {
+            Worker worker = new Worker(topic, createQueueGroup(app, "-" + i));
+            worker.work(own, actions, reasonChars);
+            worker.inspectAndRedrive(own);
+            worker.work(own, List.of(Action.ACK), 0);
+        });
+    }
+
+    /** From one key that blocks all other messages to a key for each message. */
+    static void manyKeys(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(WORKERS_MAX));
+        int batches = dice.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
+        int keys = dice.upTo(KEYED_MESSAGES_MAX);
+        app.begins("%d messages with %d keys in %d partitions"
+                .formatted(batches * Reader.MESSAGES_MAX, keys, topic.partitions()));
+        app.inParallel(
+                WORKERS_MAX,
+                batches,
+                dice,
+                (batch, own) -> topic.publish(
+                        batch % topic.partitions(),
+                        Topic.batch(
+                                Compression.NONE,
+                                Reader.MESSAGES_MAX,
+                                i -> Record.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8("key-" + own.between(1, keys)))
+                                        .build())));
+        Worker worker = new Worker(topic, createQueueGroup(app, ""));
+        int workers = dice.upTo(WORKERS_MAX);
+        app.inParallel(
+                workers, workers, dice, (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
+    }
+
+    /** Without a circuit breaker and with a long backoff, so that failed messages pile up. */
+    static String createQueueGroup(Application app, String suffix) {
+        String group = app.group(suffix);
+        GroupSettings settings = GroupSettings.newBuilder()
+                .setAckMode(AckMode.QUEUE)
+                .setBrakePercent(100)
+                .setBackoff(millis(300_000))
+                .build();
+        app.send(api -> api.grpc()
+                .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup(group)
+                        .setSettings(settings)
+                        .build()));
+        return group;
+    }
+
+    static List<Message> receive(Topic topic, String group, int messagesMax) {
+        ReceiveRequest request = ReceiveRequest.newBuilder()
+                .setTopic(topic.name())
+                .setConsumerGroup(group)
+                .setMessagesMax(messagesMax)
+                .setWait(millis(500))
+                .build();
+        return topic.owner().call(api -> api.grpc().receive(request)).getMessagesList();
+    }
+
+    /** Returns for each settlement whether the server confirmed it. */
+    static List<Boolean> settle(Topic topic, String group, List<Settlement> settlements) {
+        SettleRequest request = SettleRequest.newBuilder()
+                .setTopic(topic.name())
+                .setConsumerGroup(group)
+                .addAllSettlements(settlements)
+                .build();
+        return topic.owner().call(api -> api.grpc().settle(request)).getResultsList().stream()
+                .map(result -> !result.hasFailed())
+                .toList();
+    }
+
+    /** Works for one group, on any number of threads. */
+    private static final class Worker {
+
+        private final Topic topic;
+        private final Application app;
+        private final String group;
+        private final String path;
+        private final QueueAccount account;
+
+        private boolean isAccountExpected;
+
+        Worker(Topic topic, String group) {
+            this.topic = topic;
+            this.app = topic.owner();
+            this.group = group;
+            this.path = "topics/%s/groups/%s/".formatted(topic.name(), group);
+            this.account = new QueueAccount(group, topic.ledger()::messages);
+        }
+
+        void work(Dice dice, List<Action> actions, int reasonChars) {
+            for (int i = 0; i < RECEIVES_MAX; i++) {
+                List<Settlement> settlements = new ArrayList<>();
+                for (Message message : receive(topic, group, Reader.MESSAGES_MAX)) {
+                    settlements.add(Settlement.newBuilder()
+                            .setToken(message.getToken())
+                            .setAction(dice.oneOf(actions))
+                            .setReason(dice.text(reasonChars))
+                            .build());
+                }
+                if (settlements.isEmpty()) {
+                    return;
+                }
+                expectAccount();
+                account.sendingAcks(settlements.stream().filter(Worker::isAck).count());
+                List<Boolean> confirmed =
+                        dice.oneIn(4) ? settleOverRest(settlements) : settle(topic, group, settlements);
+                for (int at = 0; at < settlements.size(); at++) {
+                    account.confirmedAcks(confirmed.get(at) && isAck(settlements.get(at)) ? 1 : 0);
+                }
+            }
+        }
+
+        /** Only a first delivery shows that the group has come to the topic. */
+        private synchronized void expectAccount() {
+            if (!isAccountExpected) {
+                isAccountExpected = true;
+                app.expect(account);
+            }
+        }
+
+        private static boolean isAck(Settlement settlement) {
+            return settlement.getAction() == Action.ACK;
+        }
+
+        private List<Boolean> settleOverRest(List<Settlement> settlements) {
+            List<Map<String, String>> results = settlements.stream()
+                    .map(each -> Map.of(
+                            "token", each.getToken(),
+                            "action", each.getAction().name().toLowerCase(Locale.ROOT),
+                            "reason", each.getReason()))
+                    .toList();
+            List<JsonElement> answers = app.call(api -> api.rest("POST", path + "settle", Map.of("results", results)))
+                    .getAsJsonArray("results")
+                    .asList();
+            return answers.stream()
+                    .map(answer -> answer.getAsJsonObject().get("ok").getAsBoolean())
+                    .toList();
+        }
+
+        void inspectAndRedrive(Dice dice) {
+            String view = dice.oneOf(List.of(
+                    "reasons",
+                    "export",
+                    "messages?search=nowhere-to-be-found",
+                    "messages?state=parked&pageSize=1000",
+                    "messages?state=delayed&pageSize=1000"));
+            app.send(api -> api.get(path + view));
+            RedriveRequest redrive = RedriveRequest.newBuilder()
+                    .setTopic(topic.name())
+                    .setConsumerGroup(group)
+                    .setAction(RedriveRequest.Action.START)
+                    .setPerSecond(dice.upTo(100_000))
+                    .build();
+            app.send(api -> api.grpc().redrive(redrive));
+        }
+    }
+}

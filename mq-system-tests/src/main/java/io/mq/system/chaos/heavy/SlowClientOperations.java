@@ -1,0 +1,64 @@
+package io.mq.system.chaos.heavy;
+
+import io.mq.proto.PublishRequest;
+import io.mq.proto.Record;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+
+/** Operations whose clients read and publish large messages through a {@link SlowLink}. */
+final class SlowClientOperations {
+
+    private static final int CLIENTS_MAX = 32;
+    private static final int MESSAGES = 8;
+    private static final int FAST_BYTES_PER_SECOND = 1 << 30;
+    private static final Duration STREAM_TIME = Duration.ofMinutes(1);
+
+    private SlowClientOperations() {}
+
+    static void slowClients(Application app, Dice dice) {
+        int bytesPerSecond = (16 << 10) * dice.upTo(64);
+        app.begins("links of %d bytes per second".formatted(bytesPerSecond));
+        run(app, dice, bytesPerSecond, Long.MAX_VALUE);
+    }
+
+    /** Clients that stop in the middle of a request or a response, as when their machine loses power. */
+    static void deadClients(Application app, Dice dice) {
+        int bytesMax = 1024 + dice.upTo(1 << 20);
+        app.begins("links that go silent after %d bytes".formatted(bytesMax));
+        run(app, dice, FAST_BYTES_PER_SECOND, bytesMax);
+    }
+
+    private static void run(Application app, Dice dice, int bytesPerSecond, long bytesMax) {
+        Round round = app.round();
+        Topic topic = app.createTopic("", 1);
+        String group = app.group("");
+        Record message = Topic.message(dice.bytes((1 << 20) * dice.upTo(Topic.MESSAGE_BYTES_MAX >> 20)));
+        byte[] payload = message.getPayload().toByteArray();
+        int clients = dice.upTo(CLIENTS_MAX);
+        int publishers = dice.oneIn(2) ? 0 : dice.upTo(clients);
+        List<Reader> readers = Reader.drawKinds(dice);
+        app.begins("%d publishers and %d readers %s of messages of %d bytes"
+                .formatted(publishers, clients - publishers, readers, payload.length));
+        for (int i = 0; i < MESSAGES; i++) {
+            topic.publish(0, message);
+        }
+        SlowLink grpc = SlowLink.open(round, app.node().grpcAddress(), bytesPerSecond, bytesMax);
+        SlowLink http = SlowLink.open(round, URI.create(app.node().httpUrl()).getAuthority(), bytesPerSecond, bytesMax);
+        app.inParallel(clients, clients, dice, (i, own) -> {
+            Api api = round.own(new Api(grpc.address(), "http://" + http.address()));
+            if (i >= publishers) {
+                Reader reader = own.oneOf(readers);
+                round.send(() -> reader.read(api, topic, 0, group, STREAM_TIME));
+            } else if (own.oneIn(2)) {
+                round.send(() -> api.postBytes("topics/%s/messages".formatted(topic.name()), payload));
+            } else {
+                round.send(() -> api.grpc()
+                        .publish(PublishRequest.newBuilder()
+                                .setTopic(topic.name())
+                                .setPayload(message.getPayload())
+                                .build()));
+            }
+        });
+    }
+}

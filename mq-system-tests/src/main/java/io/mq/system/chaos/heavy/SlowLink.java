@@ -1,0 +1,93 @@
+package io.mq.system.chaos.heavy;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * A TCP relay on loopback that makes any client slow or dead: it passes on a trickle, and after some bytes nothing,
+ * without closing the connection. It ends with its round.
+ */
+final class SlowLink implements Closeable {
+
+    private static final int CHUNK_BYTES = 16 << 10;
+    private static final int BACKLOG = 128;
+
+    private final Round round;
+    private final ServerSocket listener;
+    private final int nodePort;
+    private final Duration chunkTime;
+    private final long bytesMax;
+
+    /**
+     * @param nodeAddress {@code host:port} of a node on loopback
+     * @param bytesMax for each connection and direction
+     */
+    static SlowLink open(Round round, String nodeAddress, int bytesPerSecond, long bytesMax) {
+        try {
+            ServerSocket listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+            SlowLink link = round.own(new SlowLink(round, listener, nodeAddress, bytesPerSecond, bytesMax));
+            var unused = round.start("slow link", link::accept);
+            return link;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private SlowLink(Round round, ServerSocket listener, String nodeAddress, int bytesPerSecond, long bytesMax) {
+        this.round = round;
+        this.listener = listener;
+        this.nodePort = URI.create("tcp://" + nodeAddress).getPort();
+        this.chunkTime = Duration.ofSeconds(CHUNK_BYTES).dividedBy(bytesPerSecond);
+        this.bytesMax = bytesMax;
+    }
+
+    String address() {
+        return "127.0.0.1:" + listener.getLocalPort();
+    }
+
+    private void accept() {
+        try {
+            while (!round.isOver()) {
+                Socket client = round.own(listener.accept());
+                Socket node = round.own(new Socket());
+                // Else the kernel would take megabytes on the client's behalf.
+                node.setReceiveBufferSize(CHUNK_BYTES);
+                node.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), nodePort));
+                var unusedUp = round.start("slow link", () -> relay(client, node));
+                var unusedDown = round.start("slow link", () -> relay(node, client));
+            }
+        } catch (IOException closed) {
+            // The round is over, or the node has died, which the run finds by itself.
+        }
+    }
+
+    private void relay(Socket from, Socket to) {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        try {
+            for (long passed = 0; passed < bytesMax && !round.isOver(); ) {
+                int count = from.getInputStream().read(chunk);
+                if (count < 0) {
+                    to.shutdownOutput();
+                    return;
+                }
+                to.getOutputStream().write(chunk, 0, count);
+                passed += count;
+                round.pause(chunkTime.multipliedBy(count).dividedBy(CHUNK_BYTES));
+            }
+        } catch (IOException closed) {
+            // A node may close the connection of a slow client.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+}
