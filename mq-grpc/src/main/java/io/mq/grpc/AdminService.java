@@ -93,49 +93,40 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().describeCluster().thenApply(ClusterMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().describeCluster(), ClusterMessages::toProto);
     }
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(
-                caller,
-                () -> calls.ofCurrentCall().drainNode(request.getNodeId()).thenApply(ClusterMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().drainNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(
-                caller,
-                () -> calls.ofCurrentCall().resumeNode(request.getNodeId()).thenApply(ClusterMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().resumeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(
-                caller,
-                () -> calls.ofCurrentCall().removeNode(request.getNodeId()).thenApply(ClusterMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().removeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<ClusterDescription> caller) {
         answers.send(
                 caller,
-                () -> calls.ofCurrentCall()
-                        .transferLeader(request.getShard(), request.getNodeId())
-                        .thenApply(ClusterMessages::toProto));
+                () -> calls.ofCurrentCall().transferLeader(request.getShard(), request.getNodeId()),
+                ClusterMessages::toProto);
     }
 
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().finishUpgrade().thenApply(ClusterMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().finishUpgrade(), ClusterMessages::toProto);
     }
 
     @Override
     public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
-        answers.send(
-                caller,
-                () -> calls.ofCurrentCall().shredTopic(request.getName()).thenApply(TopicMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().shredTopic(request.getName()), TopicMessages::toProto);
     }
 
     @Override
@@ -163,8 +154,8 @@ final class AdminService extends AdminServiceImplBase {
                         .createUser(
                                 request.getName(),
                                 request.hasPassword() ? Optional.of(request.getPassword()) : Optional.empty(),
-                                Set.copyOf(request.getRolesList()))
-                        .thenApply(AccessMessages::toProto));
+                                Set.copyOf(request.getRolesList())),
+                AccessMessages::toProto);
     }
 
     @Override
@@ -179,18 +170,16 @@ final class AdminService extends AdminServiceImplBase {
                                 request.hasRoles()
                                         ? Optional.of(
                                                 Set.copyOf(request.getRoles().getNamesList()))
-                                        : Optional.empty())
-                        .thenApply(AccessMessages::toProto));
+                                        : Optional.empty()),
+                AccessMessages::toProto);
     }
 
     @Override
     public void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> caller) {
         answers.send(
                 caller,
-                () -> calls.ofCurrentCall()
-                        .access()
-                        .deleteUser(request.getName())
-                        .thenApply(done -> DeleteUserResponse.getDefaultInstance()));
+                () -> calls.ofCurrentCall().access().deleteUser(request.getName()),
+                done -> DeleteUserResponse.getDefaultInstance());
     }
 
     @Override
@@ -213,18 +202,16 @@ final class AdminService extends AdminServiceImplBase {
                         .addRule(
                                 !rule.getDeny(),
                                 AccessMessages.subject(rule.getUser(), rule.getRole()),
-                                AccessMessages.permission(rule))
-                        .thenApply(AccessMessages::toProto));
+                                AccessMessages.permission(rule)),
+                AccessMessages::toProto);
     }
 
     @Override
     public void deleteAccessRule(DeleteAccessRuleRequest request, StreamObserver<DeleteAccessRuleResponse> caller) {
         answers.send(
                 caller,
-                () -> calls.ofCurrentCall()
-                        .access()
-                        .deleteRule(request.getId())
-                        .thenApply(done -> DeleteAccessRuleResponse.getDefaultInstance()));
+                () -> calls.ofCurrentCall().access().deleteRule(request.getId()),
+                done -> DeleteAccessRuleResponse.getDefaultInstance());
     }
 
     @Override
@@ -241,10 +228,8 @@ final class AdminService extends AdminServiceImplBase {
     public void setQuota(SetQuotaRequest request, StreamObserver<Quota> caller) {
         answers.send(
                 caller,
-                () -> calls.ofCurrentCall()
-                        .access()
-                        .setQuota(AccessMessages.quota(request.getQuota()))
-                        .thenApply(AccessMessages::toProto));
+                () -> calls.ofCurrentCall().access().setQuota(AccessMessages.quota(request.getQuota())),
+                AccessMessages::toProto);
     }
 
     @Override
@@ -253,8 +238,8 @@ final class AdminService extends AdminServiceImplBase {
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
-                        .deleteQuota(AccessMessages.subject(request.getUser(), request.getRole()))
-                        .thenApply(done -> DeleteQuotaResponse.getDefaultInstance()));
+                        .deleteQuota(AccessMessages.subject(request.getUser(), request.getRole())),
+                done -> DeleteQuotaResponse.getDefaultInstance());
     }
 
     @Override
@@ -281,18 +266,16 @@ final class AdminService extends AdminServiceImplBase {
                                         : Optional.empty(),
                                 request.getLimitsList().stream()
                                         .map(Permission::parse)
-                                        .toList())
-                        .thenApply(AccessMessages::toProto));
+                                        .toList()),
+                AccessMessages::toProto);
     }
 
     @Override
     public void deleteToken(DeleteTokenRequest request, StreamObserver<DeleteTokenResponse> caller) {
         answers.send(
                 caller,
-                () -> calls.ofCurrentCall()
-                        .access()
-                        .deleteToken(request.getId())
-                        .thenApply(done -> DeleteTokenResponse.getDefaultInstance()));
+                () -> calls.ofCurrentCall().access().deleteToken(request.getId()),
+                done -> DeleteTokenResponse.getDefaultInstance());
     }
 
     @Override
@@ -308,9 +291,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void listAuditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> caller) {
-        answers.send(
-                caller,
-                () -> calls.ofCurrentCall().access().audit(request.getLimit()).thenApply(AccessMessages::toProto));
+        answers.send(caller, () -> calls.ofCurrentCall().access().audit(request.getLimit()), AccessMessages::toProto);
     }
 
     private PingResponse echo(PingRequest request) {

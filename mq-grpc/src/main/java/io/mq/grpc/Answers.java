@@ -1,12 +1,13 @@
 package io.mq.grpc;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** Sends what becomes of a call to its caller: an answer, or the status of what went wrong. */
 final class Answers {
@@ -30,24 +31,43 @@ final class Answers {
      * such as all messages of one round of the journal, is written together, and whoever completes it goes on with its
      * own work. A caller that is gone by then is not told.
      */
-    <T> void send(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> call) {
+    <R, T> void send(
+            StreamObserver<T> caller, Supplier<? extends CompletionStage<R>> call, Function<? super R, T> toProto) {
         ServerCallStreamObserver<T> server = (ServerCallStreamObserver<T>) caller;
-        CompletionStage<T> result;
+        CompletionStage<R> result;
         try {
             result = call.get();
         } catch (RuntimeException e) {
             caller.onError(StatusMapping.toException(e));
             return;
         }
-        result.whenCompleteAsync((answer, failure) -> send(server, answer, failure), loops.current());
+        result.whenCompleteAsync((value, failure) -> send(server, value, failure, toProto), loop());
     }
 
-    private static <T> void send(ServerCallStreamObserver<T> caller, T answer, Throwable failure) {
+    /** The same for a future of the finished answer. */
+    <T> void send(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> call) {
+        send(caller, call, Function.identity());
+    }
+
+    /** The event loop of the call on this thread. */
+    Executor loop() {
+        return loops.current();
+    }
+
+    private static <R, T> void send(
+            ServerCallStreamObserver<T> caller, R value, Throwable failure, Function<? super R, T> toProto) {
         if (caller.isCancelled()) {
             return;
         }
         if (failure != null) {
             caller.onError(StatusMapping.toException(failure));
+            return;
+        }
+        T answer;
+        try {
+            answer = toProto.apply(value);
+        } catch (RuntimeException e) {
+            caller.onError(StatusMapping.toException(e));
             return;
         }
         caller.onNext(answer);
@@ -63,11 +83,15 @@ final class Answers {
     }
 
     /** Answers with what may be large, and is read again where it has to wait for memory. */
-    <T extends MessageLite> void sendLarge(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> reader) {
+    <R, T> void sendLarge(
+            StreamObserver<T> caller,
+            Supplier<? extends CompletionStage<R>> reader,
+            ToIntFunction<R> size,
+            Function<? super R, T> toProto) {
         Outlet outlet = Outlets.ofCurrentCall();
         ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) caller;
         call.setOnCloseHandler(outlet::end);
         call.setOnCancelHandler(outlet::end);
-        send(caller, () -> outlet.read(reader, MessageLite::getSerializedSize));
+        send(caller, () -> outlet.read(reader, size, loop()), toProto);
     }
 }

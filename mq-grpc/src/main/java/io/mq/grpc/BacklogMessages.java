@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.batch.Record;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.Explanation;
@@ -50,6 +51,14 @@ final class BacklogMessages {
                         .map(BacklogMessages::toProto)
                         .toList())
                 .build();
+    }
+
+    /** About the size of the response. */
+    static int bytes(Listing listing) {
+        return listing.messages().stream()
+                .mapToInt(listed -> listed.message().record().sizeInBytes()
+                        + listed.original().map(Record::sizeInBytes).orElse(0))
+                .sum();
     }
 
     static QueuedMessage toProto(ListedMessage listed) {

@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.broker.Broker;
 import io.mq.core.error.BrokerException;
+import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.grpc.PublishMarshallers.StreamRequest;
 import io.mq.proto.ConsumeRequest;
@@ -23,10 +24,8 @@ final class BatchCalls {
     private final Homes homes;
     private final Answers answers;
     private final EventLoops loops;
-    private final InFlightBytes inFlight;
     private final FrameShares shares = new FrameShares();
     private final ConsumeConfig consumeConfig;
-    private final SendBudget sendBudget = new SendBudget(ConsumeConfig.SEND_BYTES);
     private final OpenStreams<PublishStream> streams = new OpenStreams<>();
 
     BatchCalls(
@@ -35,14 +34,12 @@ final class BatchCalls {
             Homes homes,
             Answers answers,
             EventLoops loops,
-            long inFlightBytesMax,
             ConsumeConfig consumeConfig) {
         this.broker = broker;
         this.calls = calls;
         this.homes = homes;
         this.answers = answers;
         this.loops = loops;
-        this.inFlight = new InFlightBytes(inFlightBytesMax);
         this.consumeConfig = consumeConfig;
     }
 
@@ -79,34 +76,33 @@ final class BatchCalls {
         Outlet outlet = Outlets.ofCurrentCall();
         return new ConsumeCall(
                 call,
-                new ConsumeStream(session, homes, call, consumeConfig, sendBudget, client, outlet, loops.ifCurrent()),
+                new ConsumeStream(session, homes, call, consumeConfig, client, outlet, loops.ifCurrent()),
                 () -> new QueueStream(session, call, outlet, loops.near(), consumeConfig, client));
     }
 
     private void fetch(FetchRequest request, StreamObserver<RawAnswer> caller) {
         Session session = calls.ofCurrentCall();
-        FrameSize size = new FrameSize(sendBudget);
         Outlet outlet = Outlets.ofCurrentCall();
         ServerCallStreamObserver<RawAnswer> call = (ServerCallStreamObserver<RawAnswer>) caller;
-        Runnable end = () -> {
-            size.end();
-            outlet.end();
-        };
-        call.setOnCloseHandler(end);
-        call.setOnCancelHandler(end);
-        answers.send(caller, () -> {
-            FetchMessages.requireValid(request);
-            int bytesMax = size.upTo(FetchMessages.bytesMax(request));
-            return outlet.read(
+        call.setOnCloseHandler(outlet::end);
+        call.setOnCancelHandler(outlet::end);
+        answers.send(
+                caller,
+                () -> {
+                    FetchMessages.requireValid(request);
+                    int bytesMax = Math.min(
+                            FetchMessages.bytesMax(request), outlet.isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
+                    return outlet.read(
                             () -> session.fetchBatches(
                                     request.getTopic(),
                                     request.getPartition(),
                                     request.getOffset(),
                                     bytesMax,
                                     FetchMessages.wait(request)),
-                            fetched -> fetched.batches().remaining())
-                    .thenApply(FetchMessages::toProto);
-        });
+                            fetched -> fetched.batches().remaining(),
+                            answers.loop());
+                },
+                FetchMessages::toProto);
     }
 
     private StreamObserver<StreamRequest> publishStream(StreamObserver<PublishStreamResponse> caller) {
@@ -115,7 +111,7 @@ final class BatchCalls {
                 (ServerCallStreamObserver<PublishStreamResponse>) caller,
                 loops.current(),
                 consumeConfig.scheduler(),
-                inFlight,
+                broker.memory().account(Share.JOURNAL),
                 shares,
                 onEnded));
         // It may have stopped before the stream was there to be told.
@@ -125,16 +121,18 @@ final class BatchCalls {
 
     private void publishBatch(ReceivedFrame frame, StreamObserver<PublishBatchResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(caller, () -> {
-            session.requireRoomToPublish();
-            return session.publishBatch(
+        answers.send(
+                caller,
+                () -> {
+                    session.requireRoomToPublish();
+                    return session.publishBatch(
                             frame.topic(),
                             frame.partition(),
                             PublishStreamMessages.batch(frame, true),
                             RecordMessages.durability(frame.durability()),
-                            frame.due())
-                    .thenApply(PublishStreamMessages::toProto);
-        });
+                            frame.due());
+                },
+                PublishStreamMessages::toProto);
     }
 
     /** Where this node takes no messages, ends all streams, for their clients to turn to the one that does. */

@@ -55,7 +55,7 @@ final class CallSubscriber implements MessageSubscriber {
     public void deliver(Delivery delivery) {
         Message message = RecordMessages.toProto(delivery);
         large.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
-        outlet.send(delivery.record().remaining(), () -> call.onNext(message));
+        outlet.send(() -> call.onNext(message));
         pace.sent(1, delivery.record().remaining());
     }
 

@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.memory.MemoryAccount;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -11,7 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Closes connections beyond a number as soon as they are accepted, before they cost anything. gRPC has no such limit of
+ * Closes connections beyond a number, or beyond their memory share, as soon as they are accepted, before they cost anything. gRPC has no such limit of
  * its own; this sits in the listening channel, in front of what hands accepted connections to gRPC.
  */
 @Sharable
@@ -19,10 +20,15 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = System.getLogger(ConnectionLimit.class.getName());
 
+    /** Measured on the heap, for an idle connection without TLS. */
+    static final int CONNECTION_BYTES = 6 << 10;
+
     private final int connectionsMax;
+    private final MemoryAccount memory;
     private final AtomicInteger connections = new AtomicInteger();
 
-    ConnectionLimit(int connectionsMax) {
+    ConnectionLimit(int connectionsMax, MemoryAccount memory) {
+        this.memory = memory;
         this.connectionsMax = connectionsMax;
     }
 
@@ -51,7 +57,17 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             connection.unsafe().closeForcibly();
             return;
         }
-        connection.closeFuture().addListener(closed -> connections.decrementAndGet());
+        // The last eighth is for calls on the connections that are open.
+        if (!memory.tryAcquire(CONNECTION_BYTES, memory.limit() / 8 * 7)) {
+            connections.decrementAndGet();
+            LOG.log(Level.DEBUG, "Refused a connection: {0}", memory.refusal().getMessage());
+            connection.unsafe().closeForcibly();
+            return;
+        }
+        connection.closeFuture().addListener(closed -> {
+            connections.decrementAndGet();
+            memory.release(CONNECTION_BYTES);
+        });
         context.fireChannelRead(connection);
     }
 }

@@ -19,9 +19,6 @@ record ConsumeConfig(Duration heartbeatInterval, Duration releaseTimeout, Schedu
      */
     static final int READY_BYTES = 256 << 10;
 
-    /** What all consumers together may have waiting in pieces above the smallest. */
-    static final long SEND_BYTES = 32 << 20;
-
     Future<?> everyHeartbeat(Runnable task) {
         return scheduler.scheduleWithFixedDelay(
                 task, heartbeatInterval.toNanos(), heartbeatInterval.toNanos(), TimeUnit.NANOSECONDS);

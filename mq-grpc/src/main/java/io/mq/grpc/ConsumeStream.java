@@ -45,6 +45,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
     private final String client;
     private final Outlet outlet;
     private final Optional<Executor> socket;
+    private final Executor loop;
     private final FrameSize frameSize;
     private final LargeMessages large = new LargeMessages();
     private final ConsumerPace pace;
@@ -76,7 +77,6 @@ final class ConsumeStream implements ConsumeCall.Mode {
             Homes homes,
             ServerCallStreamObserver<RawAnswer> call,
             ConsumeConfig config,
-            SendBudget budget,
             String client,
             Outlet outlet,
             Optional<Executor> socket) {
@@ -87,7 +87,8 @@ final class ConsumeStream implements ConsumeCall.Mode {
         this.client = client;
         this.outlet = outlet;
         this.socket = socket;
-        this.frameSize = new FrameSize(budget);
+        this.loop = socket.orElse(Runnable::run);
+        this.frameSize = new FrameSize(outlet::isMemoryShort);
         this.pace = new ConsumerPace(this.session, config.scheduler(), this::resume);
     }
 
@@ -97,7 +98,6 @@ final class ConsumeStream implements ConsumeCall.Mode {
         call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
 
         call.setOnCloseHandler(outlet::end);
-        Executor loop = socket.orElse(Runnable::run);
         outlet.onAdmitted(() -> loop.execute(this::resume));
         readOn();
     }
@@ -217,7 +217,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var whenAnswered = committed.whenComplete((answer, failure) -> answer(commit, answer, failure));
+        var whenAnswered = committed.whenCompleteAsync((answer, failure) -> answer(commit, answer, failure), loop);
     }
 
     private synchronized void answer(ConsumeCommit commit, Committed committed, Throwable failure) {
@@ -299,7 +299,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
                 credit.take(slice.records(), taken.bytes());
                 owned.sent(Key.of(slice.topic(), slice.partition()), taken.nextOffset());
                 large.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
-                outlet.send(bytes, () -> call.onNext(ConsumeMessages.batches(slice)));
+                outlet.send(() -> call.onNext(ConsumeMessages.batches(slice)));
                 frameSize.sent(bytes, call.isReady());
                 pace.sent(slice.records(), bytes);
                 return taken;
@@ -378,7 +378,6 @@ final class ConsumeStream implements ConsumeCall.Mode {
         session.close();
         heartbeats.cancel(false);
         owned.end();
-        frameSize.end();
         subscriptions.values().forEach(Subscription::cancel);
     }
 }

@@ -65,6 +65,13 @@ final class FetchMessages {
         return request.getMessagesMax() == 0 ? PEEK_MESSAGES : request.getMessagesMax();
     }
 
+    /** About the size of the response. */
+    static int bytes(Fetched fetched) {
+        return fetched.messages().stream()
+                .mapToInt(message -> message.record().sizeInBytes())
+                .sum();
+    }
+
     static PeekResponse toProto(Fetched fetched) {
         PeekResponse.Builder answer =
                 PeekResponse.newBuilder().setStartOffset(fetched.start()).setEndOffset(fetched.end());

@@ -184,8 +184,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             return;
         }
         InputStream request = awaitsInit ? noteInit(message) : message;
-        if (!requests.handOver(request, RawBytes.length(request), forwarding.inFlightBytesMax())) {
-            endNow(forwarding.busy());
+        if (!requests.handOver(request, RawBytes.length(request))) {
+            endNow(StatusMapping.toException(forwarding.memory().refusal()));
         }
     }
 
@@ -230,9 +230,6 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         if (!hasEnded) {
             ended();
         }
-        if (onward != null) {
-            onward.answers.release();
-        }
     }
 
     @Override
@@ -240,7 +237,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         if (here != null) {
             here.onReady();
         } else if (onward != null && !hasEnded) {
-            onward.answers.flow();
+            onward.askForAnswer();
         }
     }
 
@@ -248,7 +245,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final class Requests extends ForwardedMessages {
 
         Requests() {
-            super(forwarding.requestsInFlight(), forwarding.figures(), loop);
+            super(forwarding.memory(), forwarding.figures(), loop);
         }
 
         @Override
@@ -272,7 +269,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
         private final LeaderConnection.Link link;
         private final ClientCall<InputStream, InputStream> call;
-        private final ForwardedMessages answers = new Answers();
+
+        /** Whether the next answer has been asked for and is not here yet. */
+        private boolean isAnswerAsked;
 
         /** Whether the other node has been told of the call, or may have been. */
         private boolean isReached;
@@ -292,7 +291,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             copy.merge(headers);
             forwarding.sign(copy, session, ClientAddress.ofCall(context));
             call.start(this, copy);
-            answers.flow();
+            askForAnswer();
         }
 
         /** Once, when there is a connection to the other node and the call is on it. */
@@ -345,8 +344,10 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         @Override
         public void onMessage(InputStream message) {
             if (!isOver()) {
-                // The one who sends has kept to its own bounds; what waits here stops the next one.
-                var unused = answers.handOver(message, RawBytes.length(message), Long.MAX_VALUE);
+                isAnswerAsked = false;
+                forwarding.figures().bytes(RawBytes.length(message));
+                caller.sendMessage(message);
+                askForAnswer();
             }
         }
 
@@ -374,25 +375,11 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             }
         }
 
-        private final class Answers extends ForwardedMessages {
-
-            Answers() {
-                super(forwarding.answersInFlight(), forwarding.figures(), loop);
-            }
-
-            @Override
-            boolean isReceiverReady() {
-                return !isOver() && caller.isReady();
-            }
-
-            @Override
-            void ask() {
+        /** One answer at a time waits for the caller's socket, in the {@link SendBuffers} like any other response. */
+        private void askForAnswer() {
+            if (!isAnswerAsked && !isOver() && caller.isReady()) {
+                isAnswerAsked = true;
                 call.request(1);
-            }
-
-            @Override
-            void send(InputStream message) {
-                caller.sendMessage(message);
             }
         }
     }

@@ -1,33 +1,34 @@
 package io.mq.grpc;
 
 import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.memory.MemoryAccount;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * The messages of a call that is passed on, in one direction: the next one is asked for when the receiver has room for
- * it, and when what all receivers together have been handed and not taken yet is within its bound.
+ * The requests of a forwarded call: the next one is asked for when the other node has taken the last, and while less than
+ * half of the forwarding share is in use.
  *
  * <p>Confined to the thread that serves the call.
  */
 abstract class ForwardedMessages {
 
-    private final InFlightBytes all;
+    private final MemoryAccount memory;
     private final ForwardedFigures figures;
-    private final Executor loop;
+    private final Runnable resume;
 
     /** Whether the next message has been asked for and is not here yet. */
     private boolean isAsked;
 
     private boolean hasStopped;
 
-    /** What the receiver was handed and may not have taken yet; counted in {@link #all}. */
+    /** What the receiver was handed and may not have taken yet; charged to {@link #memory}. */
     private int held;
 
-    ForwardedMessages(InFlightBytes all, ForwardedFigures figures, Executor loop) {
-        this.all = all;
+    ForwardedMessages(MemoryAccount memory, ForwardedFigures figures, Executor loop) {
+        this.memory = memory;
         this.figures = figures;
-        this.loop = loop;
+        this.resume = () -> loop.execute(this::flow);
     }
 
     abstract boolean isReceiverReady();
@@ -42,16 +43,16 @@ abstract class ForwardedMessages {
             return;
         }
         release();
-        if (!isAsked && !hasStopped && all.hasRoom(() -> loop.execute(this::flow))) {
+        if (!isAsked && !hasStopped && memory.mayRead(resume)) {
             isAsked = true;
             ask();
         }
     }
 
-    /** @return false where this is more than {@code limit} in all, and was not handed over */
-    boolean handOver(InputStream message, int bytes, long limit) {
+    /** @return false where the share is full, and the message was not handed over */
+    boolean handOver(InputStream message, int bytes) {
         isAsked = false;
-        if (!all.tryAdd(bytes, limit)) {
+        if (!memory.tryAcquire(bytes)) {
             return false;
         }
         held += bytes;
@@ -71,7 +72,7 @@ abstract class ForwardedMessages {
         if (held > 0) {
             int released = held;
             held = 0;
-            all.remove(released);
+            memory.release(released);
         }
     }
 }

@@ -15,6 +15,8 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.core.tls.NodeDialing;
 import io.netty.channel.EventLoop;
@@ -80,8 +82,6 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     private final EventLoops loops;
     private final GrpcConfig config;
     private final Optional<SslContext> tls;
-    private final InFlightBytes requestsInFlight;
-    private final InFlightBytes answersInFlight;
     private final ThreadPoolExecutor lookups = lookups();
     private final AtomicInteger waiting = new AtomicInteger();
 
@@ -97,8 +97,6 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
         this.loops = loops;
         this.config = config;
         this.tls = dialing.map(ConnectionStart::context);
-        this.requestsInFlight = new InFlightBytes(config.inFlightBytesMax() / 2);
-        this.answersInFlight = new InFlightBytes(config.inFlightBytesMax() / 2);
         broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
     }
 
@@ -226,18 +224,8 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     }
 
     /** What the leader was sent and has not taken yet, of all calls. */
-    InFlightBytes requestsInFlight() {
-        return requestsInFlight;
-    }
-
-    /** What callers were sent and have not taken yet. */
-    InFlightBytes answersInFlight() {
-        return answersInFlight;
-    }
-
-    /** Beyond this, a request is refused; calls read on while half of it is on its way. */
-    long inFlightBytesMax() {
-        return config.inFlightBytesMax();
+    MemoryAccount memory() {
+        return broker.memory().account(Share.FORWARDING);
     }
 
     /** @return whether one more call may wait, which then has to say when it does not any more */
@@ -254,10 +242,9 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     }
 
     StatusRuntimeException busy() {
-        return StatusMapping.toException(BrokerException.of(
-                        Reason.BROKER_BUSY,
-                        "too many calls wait for the leader, or it takes too long to take what they carry; call again later")
-                .retryAfter(BUSY_RETRY));
+        return StatusMapping.toException(
+                BrokerException.of(Reason.BROKER_BUSY, "too many calls wait for the leader; call again later")
+                        .retryAfter(BUSY_RETRY));
     }
 
     /** Refuses calls that wait, and has streams end once they are answered: the server stops. */

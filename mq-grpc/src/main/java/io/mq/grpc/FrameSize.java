@@ -1,10 +1,12 @@
 package io.mq.grpc;
 
+import java.util.function.BooleanSupplier;
+
 /**
- * How much a consumer is sent at a time. Doubles with each piece that its socket takes at once, as far as the
- * {@link SendBudget} goes, and is small again when it does not.
+ * How much a consumer is sent at a time. Doubles with each piece that its socket takes, and is small while the memory for
+ * unsent responses is short.
  *
- * <p>Safe for use by any thread.
+ * <p>Not thread-safe; its stream guards it.
  */
 final class FrameSize {
 
@@ -14,54 +16,27 @@ final class FrameSize {
     /** More makes nothing faster, and others wait longer for the socket. */
     static final int MAX = 1 << 20;
 
-    private final SendBudget budget;
-
-    /** Guarded by {@code this}. */
+    private final BooleanSupplier isMemoryShort;
     private int size = MIN;
 
-    /** Guarded by {@code this}. */
-    private int borrowed;
-
-    FrameSize(SendBudget budget) {
-        this.budget = budget;
+    FrameSize(BooleanSupplier isMemoryShort) {
+        this.isMemoryShort = isMemoryShort;
     }
 
     /** The size of the next piece, for a consumer that is ready for it. */
-    synchronized int next() {
-        giveBack();
-        borrowed = budget.borrow(size - MIN);
-        return MIN + borrowed;
-    }
-
-    /** The size of the only piece. */
-    synchronized int upTo(int bytesMax) {
-        borrowed = budget.borrow(Math.max(0, bytesMax - MIN));
-        return Math.min(bytesMax, MIN + borrowed);
+    int next() {
+        return isMemoryShort.getAsBoolean() ? MIN : size;
     }
 
     /** A piece was sent; says whether the socket took it at once. */
-    synchronized void sent(int bytes, boolean isTaken) {
-        if (isTaken) {
-            giveBack();
-            size = bytes >= size / 2 ? Math.min(MAX, size * 2) : size;
-        } else if (bytes <= MIN) {
-            giveBack();
+    void sent(int bytes, boolean isTaken) {
+        if (isTaken && bytes >= size / 2) {
+            drained();
         }
     }
 
     /** The socket has taken what was sent. */
-    synchronized void drained() {
-        giveBack();
+    void drained() {
         size = Math.min(MAX, size * 2);
-    }
-
-    /** Nothing more is sent. */
-    synchronized void end() {
-        giveBack();
-    }
-
-    private void giveBack() {
-        budget.giveBack(borrowed);
-        borrowed = 0;
     }
 }

@@ -14,7 +14,6 @@ import java.util.List;
  * Where the server listens and what it lets a client do.
  *
  * @param messageBytesMax the largest message of an application; a call's frame may be larger by what surrounds it
- * @param inFlightBytesMax what all calls together may have under way; publish streams read on while it is half of that
  * @param resetsPerConnectionMax calls that one connection may reset within {@link #RESET_WINDOW}
  * @param shutdownGrace how long calls in flight may take to finish
  * @param heartbeatInterval how often a consumer hears from the server at the least
@@ -24,7 +23,6 @@ import java.util.List;
 public record GrpcConfig(
         List<InetSocketAddress> addresses,
         int messageBytesMax,
-        long inFlightBytesMax,
         int connectionsMax,
         int callsPerConnectionMax,
         int resetsPerConnectionMax,
@@ -44,7 +42,6 @@ public record GrpcConfig(
         return new GrpcConfig(
                 ListenAddresses.of(configuration),
                 Math.toIntExact(configuration.get(LimitSettings.MESSAGE_BYTES_MAX)),
-                configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX),
                 configuration.get(GrpcSettings.CONNECTIONS_MAX),
                 configuration.get(GrpcSettings.CALLS_MAX),
                 configuration.get(GrpcSettings.RESETS_MAX),

@@ -9,6 +9,8 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.mq.core.broker.Broker;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
 import io.netty.channel.ChannelOption;
@@ -102,19 +104,20 @@ public final class GrpcServer implements Closeable {
         Forwarding forwarding = new Forwarding(broker, calls, loops, config, tls.dialing());
         ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
         Homes homes = new Homes(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
-        BatchCalls batches =
-                new BatchCalls(broker, calls, homes, answers, loops, config.inFlightBytesMax() / 2, consumeConfig);
+        BatchCalls batches = new BatchCalls(broker, calls, homes, answers, loops, consumeConfig);
         AdminService admin = new AdminService(
                 broker, InstantSource.system(), answers, new LeaderWatches(broker, loops, queries), calls);
         LastingCalls lasting = new LastingCalls(loops, calls);
-        InboundBudget inbound = new InboundBudget(config.inFlightBytesMax(), loops);
-        SendRoom sendRoom = new SendRoom(config.inFlightBytesMax(), System::nanoTime);
-        Outlets outlets = new Outlets(sendRoom);
+        MemoryBudget memory = broker.memory();
+        OpenCalls open = new OpenCalls(memory.account(Share.CONNECTIONS));
+        InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops);
+        SendRoom sendRoom = new SendRoom(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
+        Outlets outlets = new Outlets(sendRoom, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition queue = ReadRequests.of(batches.in(new QueueCalls(calls, answers)
                     .in(new MessageQueueService(answers, loops, calls, homes, queries).bindService())));
-            Server server = builder(config, loops, outlets)
+            Server server = builder(config, loops, outlets, memory)
                     .protocolNegotiator(ConnectionStart.of(tls.server()))
                     .addServices(localServices(admin, health, lasting))
                     .fallbackHandlerRegistry(new Routing(broker, queue, forwarding))
@@ -124,7 +127,9 @@ public final class GrpcServer implements Closeable {
                     .intercept(outlets)
                     .intercept(new ClientAddress())
                     .intercept(inbound)
+                    .intercept(open)
                     .addStreamTracerFactory(inbound)
+                    .addStreamTracerFactory(open)
                     .build();
             needs.requireAll(server.getServices());
             server.start();
@@ -170,13 +175,15 @@ public final class GrpcServer implements Closeable {
         return queries;
     }
 
-    private static NettyServerBuilder builder(GrpcConfig config, EventLoops loops, Outlets outlets) {
+    private static NettyServerBuilder builder(
+            GrpcConfig config, EventLoops loops, Outlets outlets, MemoryBudget memory) {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(config.addresses().get(0));
         config.addresses().stream().skip(1).forEach(builder::addListenAddress);
         return builder.bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(new ConnectionLimit(config.connectionsMax()).applyTo(outlets.applyTo(loops.channels())))
+                .channelFactory(new ConnectionLimit(config.connectionsMax(), memory.account(Share.CONNECTIONS))
+                        .applyTo(outlets.applyTo(loops.channels())))
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .maxInboundMessageSize(config.frameBytesMax())

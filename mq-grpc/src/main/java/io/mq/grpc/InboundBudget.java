@@ -1,6 +1,7 @@
 package io.mq.grpc;
 
 import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
@@ -8,16 +9,12 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
-import java.time.Duration;
+import io.mq.core.memory.MemoryAccount;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Bounds the bytes of requests that have begun to arrive and are not complete: gRPC collects each one whole, and many
@@ -33,17 +30,14 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
     /** A request that is no larger comes and goes without a trace. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    private static final Duration RETRY = Duration.ofMillis(100);
-
-    private final long max;
+    private final MemoryAccount memory;
     private final EventLoops loops;
-    private final AtomicLong total = new AtomicLong();
 
     /** Calls of which more than {@link #SMALL_BYTES} have arrived. */
     private final Set<Tracer> large = ConcurrentHashMap.newKeySet();
 
-    InboundBudget(long max, EventLoops loops) {
-        this.max = max;
+    InboundBudget(MemoryAccount memory, EventLoops loops) {
+        this.memory = memory;
         this.loops = loops;
     }
 
@@ -60,20 +54,22 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         }
         EndableCall<Q, A> endable = new EndableCall<>(call);
         tracer.watch(endable, loops.current());
-        return next.startCall(endable, headers);
-    }
-
-    private static StatusRuntimeException exhausted(long max) {
-        return StatusMapping.toException(BrokerException.of(
-                        Reason.BROKER_BUSY,
-                        "more than %d bytes of requests are arriving at once; send again later, or less at a time, or raise mq.limits.in-flight-bytes-max"
-                                .formatted(max))
-                .retryAfter(RETRY));
+        Listener<Q> listener = next.startCall(endable, headers);
+        if (!tracer.isSingleRequest) {
+            return listener;
+        }
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onHalfClose() {
+                tracer.settle();
+                super.onHalfClose();
+            }
+        };
     }
 
     /** Ends calls until the others have room, and no more of them. */
     private void makeRoom() {
-        while (total.get() > max) {
+        while (memory.used() > memory.limit()) {
             Optional<Tracer> largest = large.stream().max(Comparator.comparing(tracer -> tracer.pending));
             if (largest.isEmpty()) {
                 return;
@@ -91,6 +87,9 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         /** Guarded by {@code this}. */
         private boolean isEnding;
 
+        /** Whether gRPC keeps the request until the client says that no other follows. */
+        private boolean isSingleRequest;
+
         private EndableCall<?, ?> call;
         private Executor loop;
 
@@ -100,26 +99,28 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         }
 
         void watch(EndableCall<?, ?> endable, Executor itsLoop) {
+            isSingleRequest = endable.getMethodDescriptor().getType().clientSendsOneMessage();
             call = endable;
             loop = itsLoop;
         }
 
         @Override
         public void inboundWireSize(long bytes) {
-            if (add(bytes) > max) {
+            add(bytes);
+            if (memory.used() > memory.limit()) {
                 makeRoom();
             }
         }
 
-        private synchronized long add(long bytes) {
+        private synchronized void add(long bytes) {
             if (isEnding) {
-                return 0;
+                return;
             }
             if (pending <= SMALL_BYTES && pending + bytes > SMALL_BYTES && call != null) {
                 large.add(this);
             }
             pending += bytes;
-            return total.addAndGet(bytes);
+            memory.charge(bytes);
         }
 
         /** What the call has is as good as given back: counted until then, it would have others ended, too. */
@@ -129,12 +130,14 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
                 settle();
             }
             // Not from within gRPC's own reading of a request.
-            loop.execute(() -> call.end(exhausted(max)));
+            loop.execute(() -> call.end(StatusMapping.toException(memory.refusal())));
         }
 
         @Override
         public void inboundMessageRead(int number, long wireSize, long size) {
-            settle();
+            if (!isSingleRequest) {
+                settle();
+            }
         }
 
         @Override
@@ -146,7 +149,7 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
             if (pending > SMALL_BYTES) {
                 large.remove(this);
             }
-            total.addAndGet(-pending);
+            memory.release(pending);
             pending = 0;
         }
     }

@@ -2,7 +2,9 @@ package io.mq.grpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +24,11 @@ final class Inbox<T> {
     Inbox(Executor thread, Consumer<List<T>> taker) {
         this.thread = thread;
         this.taker = taker;
+    }
+
+    /** @param item runs on the thread that completes the future, often the journal's, so it only wraps its arguments */
+    <R> void addWhenDone(CompletionStage<R> future, BiFunction<R, Throwable, T> item) {
+        var unused = future.whenComplete((result, failure) -> add(item.apply(result, failure)));
     }
 
     void add(T item) {

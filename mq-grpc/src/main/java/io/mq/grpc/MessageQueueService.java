@@ -40,6 +40,7 @@ import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SubscribeRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
@@ -71,19 +72,18 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         answers.send(
                 caller,
                 () -> session.createTopic(
-                                request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig()))
-                        .thenApply(created -> CreateTopicResponse.newBuilder()
-                                .setSuccess(true)
-                                .setTopic(describe(session, created.topic()))
-                                .setCreated(created.isNew())
-                                .build()));
+                        request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
+                created -> CreateTopicResponse.newBuilder()
+                        .setSuccess(true)
+                        .setTopic(describe(session, created.topic()))
+                        .setCreated(created.isNew())
+                        .build());
     }
 
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
-                caller, () -> session.publish(RecordMessages.request(request)).thenApply(RecordMessages::toProto));
+        answers.send(caller, () -> session.publish(RecordMessages.request(request)), RecordMessages::toProto);
     }
 
     @Override
@@ -95,13 +95,14 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
             new QueueSubscriber(calls.ofCurrentCall(), call, outlet, loops.near(), timer).begin(request, client);
             return;
         }
+        Executor loop = loops.current();
         CompletableFuture<Subscription> opened = new CompletableFuture<>();
         Session session = calls.ofCurrentCall().lasting(reason -> {
-            var whenOpened = opened.thenAccept(subscription -> subscription.endLater(reason));
+            var whenOpened = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
         });
         LargeMessages large = new LargeMessages();
         ConsumerPace pace = new ConsumerPace(session, timer, () -> {
-            var whenOpened = opened.thenAccept(Subscription::resume);
+            var whenOpened = opened.thenAcceptAsync(Subscription::resume, loop);
         });
         try {
             ConsumeInit init = ConsumeMessages.named(SubscribeMessages.asInit(request), session);
@@ -151,12 +152,13 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         answers.sendLarge(
                 caller,
                 () -> session.peek(
-                                request.getTopic(),
-                                request.getPartition(),
-                                StartPositions.of("from", request.getFrom()),
-                                FetchMessages.messagesMax(request),
-                                FetchMessages.PEEK_BYTES_MAX)
-                        .thenApply(FetchMessages::toProto));
+                        request.getTopic(),
+                        request.getPartition(),
+                        StartPositions.of("from", request.getFrom()),
+                        FetchMessages.messagesMax(request),
+                        FetchMessages.PEEK_BYTES_MAX),
+                FetchMessages::bytes,
+                FetchMessages::toProto);
     }
 
     @Override
@@ -165,15 +167,15 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         answers.send(
                 caller,
                 () -> session.commit(
-                                request.getConsumerGroup(),
-                                request.getTopic(),
-                                request.getPartition(),
-                                request.getOffset(),
-                                request.getMetadata())
-                        .thenApply(committed -> CommitOffsetResponse.newBuilder()
-                                .setSuccess(true)
-                                .setCommittedOffset(committed.offset())
-                                .build()));
+                        request.getConsumerGroup(),
+                        request.getTopic(),
+                        request.getPartition(),
+                        request.getOffset(),
+                        request.getMetadata()),
+                committed -> CommitOffsetResponse.newBuilder()
+                        .setSuccess(true)
+                        .setCommittedOffset(committed.offset())
+                        .build());
     }
 
     @Override
@@ -206,10 +208,10 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         answers.send(
                 caller,
                 () -> session.alterTopic(
-                                request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig()))
-                        .thenApply(altered -> AlterTopicResponse.newBuilder()
-                                .setTopic(describe(session, altered))
-                                .build()));
+                        request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
+                altered -> AlterTopicResponse.newBuilder()
+                        .setTopic(describe(session, altered))
+                        .build());
     }
 
     private static io.mq.proto.TopicDescription describe(Session session, Topic topic) {
@@ -220,8 +222,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> caller) {
         Session session = calls.ofCurrentCall();
         answers.send(
-                caller,
-                () -> session.deleteTopic(request.getName()).thenApply(to(DeleteTopicResponse.getDefaultInstance())));
+                caller, () -> session.deleteTopic(request.getName()), to(DeleteTopicResponse.getDefaultInstance()));
     }
 
     @Override
@@ -234,7 +235,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void seek(SeekRequest request, StreamObserver<SeekResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(caller, () -> session.seek(SeekMessages.request(request)).thenApply(SeekMessages::toProto));
+        answers.send(caller, () -> session.seek(SeekMessages.request(request)), SeekMessages::toProto);
     }
 
     @Override
@@ -266,8 +267,8 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = calls.ofCurrentCall();
         answers.send(
                 caller,
-                () -> session.deleteGroup(request.getConsumerGroup())
-                        .thenApply(to(DeleteConsumerGroupResponse.getDefaultInstance())));
+                () -> session.deleteGroup(request.getConsumerGroup()),
+                to(DeleteConsumerGroupResponse.getDefaultInstance()));
     }
 
     private static <T> Function<Object, T> to(T answer) {

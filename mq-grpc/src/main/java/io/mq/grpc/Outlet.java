@@ -3,6 +3,7 @@ package io.mq.grpc;
 import io.grpc.ServerCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -14,20 +15,40 @@ import java.util.function.ToIntFunction;
  */
 final class Outlet {
 
+    private final SendBuffers buffers;
     private final ServerCall<?, ?> call;
+    private final Runnable resetStream;
     private final SendRoom.Place place;
 
     private volatile Runnable onAdmitted = () -> {};
     private volatile boolean isHandingOver;
     private volatile boolean isReset;
 
-    /** @param reset ends the call and frees what waits for its socket */
-    Outlet(SendRoom room, ServerCall<?, ?> call, Runnable reset) {
+    /** Whether the message that is sent next has room, which it must give back. */
+    private volatile boolean isUsingRoom;
+
+    /** @param resetStream ends the call and frees what waits for its socket */
+    Outlet(SendRoom room, SendBuffers buffers, ServerCall<?, ?> call, Runnable resetStream) {
+        this.buffers = buffers;
         this.call = call;
-        this.place = room.place(() -> onAdmitted.run(), () -> {
-            isReset = true;
-            reset.run();
-        });
+        this.resetStream = resetStream;
+        this.place = room.place(() -> onAdmitted.run(), this::reset);
+    }
+
+    /** Ends the call at once, because others need the memory that it holds. */
+    void reset() {
+        isReset = true;
+        resetStream.run();
+    }
+
+    /** Whether clients that read slowly hold so much that pieces should be small. */
+    boolean isMemoryShort() {
+        return buffers.isShort();
+    }
+
+    /** Whether a large message is on its way, which is charged to the {@link SendRoom}. */
+    boolean isSending() {
+        return place.isSending();
     }
 
     /** Says what to do when the call need not wait for room any more; it must not wait itself. */
@@ -50,14 +71,22 @@ final class Outlet {
         return isReset;
     }
 
-    /** Whether a message of this size may be sent now; if not, the call waits until it may. */
+    /**
+     * Whether a message of this size may be sent now; if not, the call waits until it may. A consumer that keeps up gets
+     * pieces of {@link FrameSize#MAX} anyway, so these need no room until memory is short.
+     */
     boolean hasRoom(int bytes) {
-        return bytes <= SendRoom.SMALL_BYTES || place.enter(bytes);
+        return hasRoom(bytes, isMemoryShort() || place.isAdmitted() ? FrameSize.MIN : FrameSize.MAX);
     }
 
-    /** Sends a message for which there was room. */
-    void send(int bytes, Runnable message) {
-        if (bytes <= SendRoom.SMALL_BYTES) {
+    private boolean hasRoom(int bytes, int freeBytesMax) {
+        isUsingRoom = bytes > freeBytesMax;
+        return !isUsingRoom || place.enter(bytes);
+    }
+
+    /** Sends the message for which there was room. */
+    void send(Runnable message) {
+        if (!isUsingRoom) {
             message.run();
             return;
         }
@@ -74,16 +103,17 @@ final class Outlet {
      * for room it is not kept, but read again.
      *
      * @param size of the answer in bytes
+     * @param loop the thread that serves the call
      */
-    <T> CompletionStage<T> read(Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size) {
+    <T> CompletionStage<T> read(Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size, Executor loop) {
+        // On the reading thread, so that answers without room do not pile up on the heap in front of the event loop.
         return reader.get().thenCompose(answer -> {
             CompletableFuture<Void> admitted = new CompletableFuture<>();
             onAdmitted(() -> admitted.complete(null));
-            int bytes = size.applyAsInt(answer);
-            if (!hasRoom(bytes)) {
-                return admitted.thenCompose(now -> read(reader, size));
+            if (!hasRoom(size.applyAsInt(answer), FrameSize.MIN)) {
+                return admitted.thenComposeAsync(now -> read(reader, size, loop), loop);
             }
-            if (bytes > SendRoom.SMALL_BYTES) {
+            if (isUsingRoom) {
                 place.sending();
             }
             return CompletableFuture.completedFuture(answer);

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Gives an {@link Outlet} to each call that may send large messages; other calls pay nothing. gRPC does not tell which
+ * Gives an {@link Outlet} to each call that may send much, and charges it to the {@link SendBuffers}; other calls pay nothing. gRPC does not tell which
  * connection a call came over, so this sits in the listening channel as well, and remembers who was accepted.
  */
 @Sharable
@@ -31,20 +31,21 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
 
     private static final Context.Key<Outlet> OUTLET = Context.key("outlet");
 
-    private static final Set<String> SENDING = Set.of(
-            MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName());
+    /** The frequent calls with small answers. A publish stream reads no further while its results wait. */
+    private static final Set<String> SMALL_ANSWERS = Set.of(
+            MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName());
 
     private record Ends(SocketAddress local, SocketAddress remote) {}
 
     private final SendRoom room;
+    private final SendBuffers buffers;
     private final Map<Ends, ClientStreams> connections = new ConcurrentHashMap<>();
 
-    Outlets(SendRoom room) {
+    Outlets(SendRoom room, SendBuffers buffers) {
+        this.buffers = buffers;
         this.room = room;
     }
 
@@ -74,11 +75,13 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
 
     @Override
     public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!SENDING.contains(call.getMethodDescriptor().getFullMethodName())) {
+        if (SMALL_ANSWERS.contains(call.getMethodDescriptor().getFullMethodName())) {
             return next.startCall(call, headers);
         }
-        Context context = Context.current().withValue(OUTLET, outlet(call));
-        return Contexts.interceptCall(context, call, headers, next);
+        Outlet outlet = outlet(call);
+        SendBuffers.Call<Q, A> charged = buffers.charge(call, outlet, OpenCalls.sentBytesOfCurrentCall());
+        return charged.listenedToBy(
+                Contexts.interceptCall(Context.current().withValue(OUTLET, outlet), charged, headers, next));
     }
 
     /** The socket of a connection; empty once it is closed. */
@@ -95,7 +98,7 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
         ClientStreams streams = streams(call.getAttributes());
         // A connection that is closed ends its calls by itself.
         return streams == null
-                ? new Outlet(room, call, () -> {})
-                : streams.open(reset -> new Outlet(room, call, reset));
+                ? new Outlet(room, buffers, call, () -> {})
+                : streams.open(reset -> new Outlet(room, buffers, call, reset));
     }
 }

@@ -6,6 +6,7 @@ import io.mq.core.broker.BatchPublisher.Start;
 import io.mq.core.broker.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.session.Session;
 import io.mq.grpc.PublishMarshallers.Frame;
 import io.mq.grpc.PublishMarshallers.Init;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * An open PublishStream call. Everything happens on the thread that serves its socket: frames come in, are submitted,
  * and are answered when the journal is through with them, all of one round together.
  *
- * <p>Reads no further while its own window or that of all streams is full, or while its client does not read results.
+ * <p>Reads no further while its own window is full, while half of the journal's memory share is in use, or while its client does not read results.
  */
 final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.Stream {
 
@@ -38,11 +39,14 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
      */
     static final int READY_BYTES = 4 << 10;
 
+    private static final int SMALL_FRAME_BYTES = 4 << 10;
+
     private final Session session;
     private final ServerCallStreamObserver<PublishStreamResponse> call;
     private final Executor loop;
     private final ScheduledExecutorService timer;
-    private final InFlightBytes allInFlight;
+    private final MemoryAccount journalMemory;
+    private final Runnable resume;
     private final FrameShares shares;
     private final Runnable onEnded;
     private final Inbox<Outcome> outcomes;
@@ -58,6 +62,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
 
     private int framesInFlight;
     private long bytesInFlight;
+    private boolean isLastFrameSmall = true;
 
     /** Whether the next request has been asked for and is not here yet. */
     private boolean isReading;
@@ -87,14 +92,15 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
             ServerCallStreamObserver<PublishStreamResponse> call,
             Executor loop,
             ScheduledExecutorService timer,
-            InFlightBytes allInFlight,
+            MemoryAccount journalMemory,
             FrameShares shares,
             Runnable onEnded) {
         this.session = session.lasting(this::endLater);
         this.call = call;
         this.loop = loop;
         this.timer = timer;
-        this.allInFlight = allInFlight;
+        this.journalMemory = journalMemory;
+        this.resume = () -> loop.execute(this::readOn);
         this.shares = shares;
         this.onEnded = onEnded;
         this.outcomes = new Inbox<>(loop, this::answer);
@@ -177,9 +183,8 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
             shares.began();
         }
         bytesInFlight += bytes;
-        allInFlight.add(bytes);
-        var whenAnswered = submit(frame)
-                .whenComplete((published, failure) -> outcomes.add(new Outcome(frame, bytes, published, failure)));
+        isLastFrameSmall = bytes <= SMALL_FRAME_BYTES;
+        outcomes.addWhenDone(submit(frame), (published, failure) -> new Outcome(frame, bytes, published, failure));
         readOn();
     }
 
@@ -198,7 +203,6 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     private void answer(List<Outcome> answered) {
         for (Outcome outcome : answered) {
             bytesInFlight -= outcome.bytes;
-            allInFlight.remove(outcome.bytes);
         }
         framesInFlight -= answered.size();
         if (framesInFlight == 0) {
@@ -237,7 +241,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         if (isReading || hasEnded || isHalfClosed || endReason != null || topic == null) {
             return;
         }
-        if (hasWindow() && call.isReady() && !isPausing() && allInFlight.hasRoom(() -> loop.execute(this::readOn))) {
+        if (hasWindow() && call.isReady() && !isPausing() && hasMemory()) {
             isReading = true;
             call.request(1);
         }
@@ -258,6 +262,11 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     private void goOn() {
         isPausing = false;
         readOn();
+    }
+
+    /** A producer of a few small messages does not wait for those who fill the journal's share. */
+    private boolean hasMemory() {
+        return (framesInFlight == 0 && isLastFrameSmall) || journalMemory.mayRead(resume);
     }
 
     private boolean hasWindow() {

@@ -4,6 +4,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.Parcel;
 import io.mq.core.session.Session;
@@ -12,13 +14,16 @@ import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQueuedMessagesResponse;
 import io.mq.proto.MessageQueueServiceGrpc;
-import io.mq.proto.QueuedMessage;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
+import io.mq.proto.SettleResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** The single calls about queue groups and scheduled messages. */
 final class QueueCalls {
@@ -37,60 +42,75 @@ final class QueueCalls {
         methods.replace(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), this::list);
         methods.replace(
                 MessageQueueServiceGrpc.getSettleMethod(),
-                answer((session, asked) -> QueueMessages.settle(
-                        session, asked.getTopic(), asked.getConsumerGroup(), asked.getSettlementsList())));
+                answer(
+                        (session, asked) -> QueueMessages.settle(
+                                session,
+                                asked.getTopic(),
+                                asked.getConsumerGroup(),
+                                asked.getSettlementsList(),
+                                answers.loop()),
+                        Function.<SettleResponse>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
-                answer((session, asked) -> session.queues()
-                        .alterGroup(
-                                asked.getConsumerGroup(),
-                                GroupMessages.change(asked.getSettings()),
-                                asked.getTopicsList())
-                        .thenApply(GroupMessages::toProto)));
+                answer(
+                        (session, asked) -> session.queues()
+                                .alterGroup(
+                                        asked.getConsumerGroup(),
+                                        GroupMessages.change(asked.getSettings()),
+                                        asked.getTopicsList()),
+                        GroupMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getExplainDeliveryMethod(),
-                answer((session, asked) -> session.queues()
-                        .explain(
-                                asked.getTopic(),
-                                asked.getConsumerGroup(),
-                                new MessagePlace(asked.getPartition(), asked.getOffset()))
-                        .thenApply(BacklogMessages::toProto)));
+                answer(
+                        (session, asked) -> session.queues()
+                                .explain(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        new MessagePlace(asked.getPartition(), asked.getOffset())),
+                        BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getFreeMessagesMethod(),
-                answer((session, asked) -> session.queues()
-                        .free(
-                                asked.getTopic(),
-                                asked.getConsumerGroup(),
-                                BacklogMessages.places(asked.getMessagesList()))
-                        .thenApply(BacklogMessages::changed)));
+                answer(
+                        (session, asked) -> session.queues()
+                                .free(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        BacklogMessages.places(asked.getMessagesList())),
+                        BacklogMessages::changed));
         methods.replace(
                 MessageQueueServiceGrpc.getSkipMessagesMethod(),
-                answer((session, asked) -> session.queues()
-                        .skip(
-                                asked.getTopic(),
-                                asked.getConsumerGroup(),
-                                BacklogMessages.places(asked.getMessagesList()))
-                        .thenApply(BacklogMessages::changed)));
-        methods.replace(MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit));
+                answer(
+                        (session, asked) -> session.queues()
+                                .skip(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        BacklogMessages.places(asked.getMessagesList())),
+                        BacklogMessages::changed));
+        methods.replace(
+                MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit, BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getRedriveMethod(),
-                answer((session, asked) -> session.queues()
-                        .redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked))
-                        .thenApply(BacklogMessages::toProto)));
+                answer(
+                        (session, asked) -> session.queues()
+                                .redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked)),
+                        BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),
-                answer((session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId())
-                        .thenApply(done -> CancelScheduledResponse.getDefaultInstance())));
+                answer(
+                        (session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId()),
+                        done -> CancelScheduledResponse.getDefaultInstance()));
         return methods.build();
     }
 
-    private <Q, A> ServerCalls.UnaryMethod<Q, A> answer(BiFunction<Session, Q, CompletableFuture<A>> call) {
-        return (request, caller) -> answers.send(caller, () -> call.apply(calls.ofCurrentCall(), request));
+    private <Q, R, A> ServerCalls.UnaryMethod<Q, A> answer(
+            BiFunction<Session, Q, CompletableFuture<R>> call, Function<R, A> toProto) {
+        return (request, caller) -> answers.send(caller, () -> call.apply(calls.ofCurrentCall(), request), toProto);
     }
 
     private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
         ServerCallStreamObserver<ReceiveResponse> call = (ServerCallStreamObserver<ReceiveResponse>) caller;
         Outlet outlet = Outlets.ofCurrentCall();
+        Executor loop = answers.loop();
         call.setOnCloseHandler(outlet::end);
         answers.send(caller, () -> {
             CompletableFuture<Parcel> leased = calls.ofCurrentCall()
@@ -99,18 +119,18 @@ final class QueueCalls {
                             QueueMessages.request(request, ClientAddress.ofCurrentCall()),
                             request.getMessagesMax(),
                             Times.duration("wait", request.getWait()));
-            CompletableFuture<ReceiveResponse> answer = leased.thenCompose(
-                            parcel -> outlet.read(() -> leased, Parcel::bytes))
-                    .thenCompose(parcel ->
-                            parcel.open().thenApply(messages -> QueueMessages.toProto(messages, parcel.lease())));
+            CompletableFuture<List<LeasedMessage>> answer = leased.thenComposeAsync(
+                            parcel -> outlet.read(() -> leased, Parcel::bytes, loop), loop)
+                    .thenComposeAsync(Parcel::open, loop);
             call.setOnCancelHandler(() -> {
                 outlet.end();
                 // An answer that was made may have arrived.
                 if (!answer.isDone() && !leased.cancel(false)) {
-                    var unused = leased.thenAccept(Parcel::release);
+                    var unused = leased.thenAcceptAsync(Parcel::release, loop);
                 }
             });
-            return answer;
+            return answer.thenCombineAsync(
+                    leased, (messages, parcel) -> QueueMessages.toProto(messages, parcel.lease()), loop);
         });
     }
 
@@ -119,11 +139,12 @@ final class QueueCalls {
         answers.sendLarge(
                 caller,
                 () -> session.queues()
-                        .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request))
-                        .thenApply(BacklogMessages::toProto));
+                        .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),
+                BacklogMessages::bytes,
+                BacklogMessages::toProto);
     }
 
-    private static CompletableFuture<QueuedMessage> edit(Session session, EditMessageRequest asked) {
+    private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest asked) {
         return session.queues()
                 .edit(
                         asked.getTopic(),
@@ -131,7 +152,6 @@ final class QueueCalls {
                         new MessagePlace(asked.getPartition(), asked.getOffset()),
                         asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
                         RecordMessages.headers(asked.getHeadersMap()),
-                        Set.of())
-                .thenApply(BacklogMessages::toProto);
+                        Set.of());
     }
 }

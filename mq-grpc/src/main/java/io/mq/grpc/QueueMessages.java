@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /** Translates what consumers of queue groups send and are sent. */
@@ -73,7 +74,7 @@ final class QueueMessages {
     }
 
     static CompletableFuture<SettleResponse> settle(
-            Session session, String topic, String group, List<io.mq.proto.Settlement> asked) {
+            Session session, String topic, String group, List<io.mq.proto.Settlement> asked, Executor loop) {
         Bounds.require("settlements", asked.size(), 0, Settlement.PER_CALL_MAX);
         List<Settlement> understood = new ArrayList<>(asked.size());
         Settlement.Result[] results = new Settlement.Result[asked.size()];
@@ -84,11 +85,15 @@ final class QueueMessages {
                 results[i] = Settlement.Result.of(e);
             }
         }
-        return session.queues().settle(topic, group, understood).thenApply(settled -> {
-            Iterator<Settlement.Result> next = settled.iterator();
-            Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
-            return toProto(asked, Arrays.asList(results));
-        });
+        return session.queues()
+                .settle(topic, group, understood)
+                .thenApplyAsync(
+                        settled -> {
+                            Iterator<Settlement.Result> next = settled.iterator();
+                            Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
+                            return toProto(asked, Arrays.asList(results));
+                        },
+                        loop);
     }
 
     private static Settlement settlement(io.mq.proto.Settlement asked) {

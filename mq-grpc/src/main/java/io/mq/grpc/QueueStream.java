@@ -96,7 +96,7 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
     private void settle(List<Settlement> settlements) {
         int weight = 1 + settlements.size();
         settling += weight;
-        var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements)
+        var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             settling -= weight;

@@ -2,6 +2,7 @@ package io.mq.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -58,19 +59,32 @@ final class ReadRequests {
         }
 
         @Override
-        public Object parse(InputStream stream) {
-            if (method.getRequestMarshaller() instanceof PrototypeMarshaller) {
-                // Protobuf does not say which text is wrong; that takes a second look.
-                stream.mark(Integer.MAX_VALUE);
-            }
+        public Object parse(InputStream received) {
+            InputStream stream = received;
             try {
+                if (method.getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller) {
+                    stream = checked((Message) marshaller.getMessagePrototype(), received);
+                    // Protobuf does not say which text is wrong; that takes a second look.
+                    stream.mark(Integer.MAX_VALUE);
+                }
                 return method.parseRequest(stream);
+            } catch (IOException e) {
+                return new Unreadable(noMessage(new InvalidProtocolBufferException(e), stream));
             } catch (BrokerException e) {
                 return new Unreadable(StatusMapping.toException(e));
             } catch (StatusRuntimeException e) {
                 return new Unreadable(
                         e.getCause() instanceof InvalidProtocolBufferException why ? noMessage(why, stream) : e);
             }
+        }
+
+        private static InputStream checked(Message prototype, InputStream received) throws IOException {
+            InputStream request = RawBytes.ofKnownLength(received);
+            if (request.available() > RequestElements.UNCOUNTED_BYTES_MAX) {
+                request = request.markSupported() ? request : RawBytes.kept(request);
+                RequestElements.requireFew(prototype.getDescriptorForType(), request);
+            }
+            return request;
         }
 
         private StatusRuntimeException noMessage(InvalidProtocolBufferException why, InputStream stream) {

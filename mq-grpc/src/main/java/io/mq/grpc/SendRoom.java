@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.memory.MemoryAccount;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -15,14 +16,11 @@ import java.util.function.LongSupplier;
 /**
  * The memory in which large messages wait for their sockets, of all calls together: gRPC copies a message whole before
  * the socket has taken any of it. A call that finds no room waits for its turn. One that holds room while its client
- * takes nothing is ended, if others wait. Smaller pieces are the {@link SendBudget}'s.
+ * takes nothing is ended, if others wait. Smaller pieces count in the {@link SendBuffers}.
  *
  * <p>Safe for use by any thread.
  */
 final class SendRoom {
-
-    /** What is no larger needs no room: a consumer that keeps up gets pieces of this size anyway. */
-    static final int SMALL_BYTES = FrameSize.MAX;
 
     /** How long a client may take nothing while few others wait. */
     static final Duration STUCK_MAX = Duration.ofSeconds(10);
@@ -34,12 +32,10 @@ final class SendRoom {
 
     private static final Logger LOG = System.getLogger(SendRoom.class.getName());
 
-    private final long max;
+    private final MemoryAccount memory;
     private final LongSupplier nanoTime;
 
     /** Guarded by {@code this}, with all that follows. */
-    private long heldBytes;
-
     private long waitingBytes;
 
     /** Those that hold room, in the order in which they got it. */
@@ -58,9 +54,9 @@ final class SendRoom {
         ENDED
     }
 
-    /** @param max a single message that is larger goes when no other is there */
-    SendRoom(long max, LongSupplier nanoTime) {
-        this.max = max;
+    /** @param memory a single message that is larger than its limit goes when no other is there */
+    SendRoom(MemoryAccount memory, LongSupplier nanoTime) {
+        this.memory = memory;
         this.nanoTime = nanoTime;
     }
 
@@ -116,7 +112,7 @@ final class SendRoom {
 
     /** The shorter, the more often the room has to be filled for all that wait. */
     private Duration stuckLimit() {
-        Duration shared = STUCK_MAX.dividedBy(1 + waitingBytes / max);
+        Duration shared = STUCK_MAX.dividedBy(1 + waitingBytes / memory.limit());
         return shared.compareTo(STUCK_MIN) < 0 ? STUCK_MIN : shared;
     }
 
@@ -125,12 +121,11 @@ final class SendRoom {
         List<Place> admitted = new ArrayList<>();
         for (Iterator<Place> first = waiting.iterator(); first.hasNext(); ) {
             Place next = first.next();
-            if (heldBytes > 0 && heldBytes + next.bytes > max) {
+            if (!memory.tryAcquire(next.bytes)) {
                 break;
             }
             first.remove();
             waitingBytes -= next.bytes;
-            heldBytes += next.bytes;
             holders.add(next);
             next.movedNanos = nanoTime.getAsLong();
             next.state = State.ADMITTED;
@@ -166,6 +161,11 @@ final class SendRoom {
             return state == State.WAITING;
         }
 
+        /** Whether it has room that it has not used yet. */
+        boolean isAdmitted() {
+            return state == State.ADMITTED;
+        }
+
         /** Whether the socket has yet to take the message that is in the room. */
         boolean isSending() {
             return state == State.SENDING;
@@ -198,7 +198,7 @@ final class SendRoom {
                 }
                 if (holders.add(this)) {
                     // It was taken for unused just now.
-                    heldBytes += bytes;
+                    memory.charge(bytes);
                 }
                 movedNanos = nanoTime.getAsLong();
                 state = State.SENDING;
@@ -237,7 +237,7 @@ final class SendRoom {
 
         private void remove() {
             if (holders.remove(this)) {
-                heldBytes -= bytes;
+                memory.release(bytes);
             } else if (waiting.remove(this)) {
                 waitingBytes -= bytes;
             }

@@ -108,7 +108,7 @@ final class StandIn implements Supply, HomeLink.Member {
         onReady = whenReady;
         // The Join call is made outside the context of the client's, whose end would cancel it before its last words.
         loop.execute(home::open);
-        var unused = feeds.ended().thenRun(() -> afterCommits(this::leave));
+        var unused = feeds.ended().thenRunAsync(() -> afterCommits(this::leave), loop);
     }
 
     @Override

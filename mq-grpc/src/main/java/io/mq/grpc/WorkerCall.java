@@ -143,7 +143,7 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     private void hand(List<LeasedMessage> messages, Parcel parcel) {
-        outlet.send(parcel.bytes(), () -> send(messages, parcel));
+        outlet.send(() -> send(messages, parcel));
         pace.sent(messages.size(), parcel.bytes());
         // The dispatcher must not see the room of before this parcel.
         measureRoom();

@@ -13,6 +13,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.broker.Broker;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** The arrows of the architecture page, as far as they begin or end in this module. */
 @AnalyzeClasses(packages = "io.mq.grpc", importOptions = DoNotIncludeTests.class)
@@ -67,6 +69,25 @@ class ArchitectureTest {
                                             "cluster",
                                             "accessEntries")
                                     .contains(call.getName())));
+
+    /**
+     * A stage without an executor runs on the thread that completes its future, often the journal's, or on the common pool.
+     * The exceptions only hand over: to the event loop, or to the wait for memory. SignedCalls reads a finished future.
+     */
+    @ArchTest
+    static final ArchRule everyContinuationNamesItsExecutor = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Inbox.class, Outlet.class)
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "that continues a future without an executor",
+                    call -> call.getTargetOwner().isAssignableTo(CompletionStage.class)
+                            && call.getName()
+                                    .matches("(then|when|handle|exceptionally|accept|apply|run|supply|delayed).*")
+                            && !(call.getOriginOwner().isEquivalentTo(SignedCalls.class)
+                                    && call.getName().equals("handle"))
+                            && call.getTarget().getRawParameterTypes().stream()
+                                    .noneMatch(type -> type.isEquivalentTo(Executor.class))));
 
     @ArchTest
     static final ArchRule errorsBecomeStatusesInOnePlace = noClasses()

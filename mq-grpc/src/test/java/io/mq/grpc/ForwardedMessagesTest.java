@@ -3,6 +3,8 @@ package io.mq.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,7 +15,7 @@ class ForwardedMessagesTest {
 
     private static final InputStream MESSAGE = new ByteArrayInputStream(new byte[0]);
 
-    private final InFlightBytes all = new InFlightBytes(100);
+    private final MemoryAccount all = new MemoryAccount(Share.FORWARDING, 200);
 
     private final class Direction extends ForwardedMessages {
 
@@ -50,7 +52,7 @@ class ForwardedMessagesTest {
         assertThat(direction.asked).hasValue(1);
         direction.isReady.set(false);
 
-        assertThat(direction.handOver(MESSAGE, 10, 200)).isTrue();
+        assertThat(direction.handOver(MESSAGE, 10)).isTrue();
         assertThat(direction.asked).hasValue(1);
 
         direction.isReady.set(true);
@@ -63,7 +65,7 @@ class ForwardedMessagesTest {
         Direction slow = new Direction();
         slow.flow();
         slow.isReady.set(false);
-        assertThat(slow.handOver(MESSAGE, 100, 200)).isTrue();
+        assertThat(slow.handOver(MESSAGE, 100)).isTrue();
 
         direction.flow();
         assertThat(direction.asked).hasValue(0);
@@ -75,15 +77,13 @@ class ForwardedMessagesTest {
     @Test
     void whatIsTooMuchInAllIsNotHandedOver() {
         direction.isReady.set(false);
-        assertThat(direction.handOver(MESSAGE, 300, 200))
-                .as("a message by itself")
-                .isTrue();
+        assertThat(direction.handOver(MESSAGE, 300)).as("a message by itself").isTrue();
 
-        assertThat(direction.handOver(MESSAGE, 1, 200)).isFalse();
+        assertThat(direction.handOver(MESSAGE, 1)).isFalse();
         assertThat(direction.sent).hasValue(1);
 
         direction.release();
-        assertThat(direction.handOver(MESSAGE, 1, 200)).isTrue();
+        assertThat(direction.handOver(MESSAGE, 1)).isTrue();
     }
 
     @Test

@@ -6,9 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class FrameSizeTest {
 
-    private static final int MIB = 1 << 20;
-
-    private final SendBudget budget = new SendBudget(2 * MIB);
+    private boolean isMemoryShort;
 
     private static int grow(FrameSize size) {
         for (int i = 0; i < 10; i++) {
@@ -19,7 +17,7 @@ class FrameSizeTest {
 
     @Test
     void piecesGrowForAConsumerThatKeepsUp() {
-        FrameSize size = new FrameSize(budget);
+        FrameSize size = new FrameSize(() -> isMemoryShort);
         assertThat(size.next()).isEqualTo(FrameSize.MIN);
         size.sent(FrameSize.MIN, true);
         assertThat(size.next()).isEqualTo(2 * FrameSize.MIN);
@@ -28,7 +26,7 @@ class FrameSizeTest {
 
     @Test
     void smallPiecesThatAreAllThereIsLeaveTheSizeAsItIs() {
-        FrameSize size = new FrameSize(budget);
+        FrameSize size = new FrameSize(() -> isMemoryShort);
         for (int i = 0; i < 10; i++) {
             size.next();
             size.sent(100, true);
@@ -37,19 +35,14 @@ class FrameSizeTest {
     }
 
     @Test
-    void consumersThatDoNotReadKeepWhatTheyBorrowedAndOthersGetSmallPieces() {
-        FrameSize first = new FrameSize(budget);
-        FrameSize second = new FrameSize(budget);
-        FrameSize third = new FrameSize(budget);
-        first.sent(grow(first), false);
-        second.sent(grow(second), false);
-        assertThat(grow(third)).isLessThanOrEqualTo(3 * FrameSize.MIN);
+    void piecesAreSmallWhileMemoryIsShort() {
+        FrameSize size = new FrameSize(() -> isMemoryShort);
+        grow(size);
 
-        first.drained();
-        assertThat(grow(third)).isGreaterThan(MIB / 2);
-        second.end();
-        third.end();
-        first.end();
-        assertThat(budget.borrow(10 * MIB)).isEqualTo(2 * MIB);
+        isMemoryShort = true;
+        assertThat(size.next()).isEqualTo(FrameSize.MIN);
+
+        isMemoryShort = false;
+        assertThat(size.next()).isEqualTo(FrameSize.MAX);
     }
 }

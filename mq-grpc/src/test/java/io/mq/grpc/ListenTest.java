@@ -33,7 +33,6 @@ class ListenTest {
         return new GrpcConfig(
                 addresses,
                 config.messageBytesMax(),
-                config.inFlightBytesMax(),
                 config.connectionsMax(),
                 callsMax,
                 config.resetsPerConnectionMax(),

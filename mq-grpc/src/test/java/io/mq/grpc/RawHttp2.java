@@ -32,6 +32,7 @@ final class RawHttp2 implements Closeable {
     private static final int FRAME_BYTES_MAX = 16 << 10;
     private static final int SETTINGS = 0x4;
     private static final int END_HEADERS = 0x4;
+    private static final int END_STREAM = 0x1;
     private static final int ACK = 0x1;
 
     private final Socket socket;
@@ -80,6 +81,11 @@ final class RawHttp2 implements Closeable {
         for (int at = 0; at < bytes.length; at += FRAME_BYTES_MAX) {
             send(DATA, 0, stream, Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + FRAME_BYTES_MAX)));
         }
+    }
+
+    /** Says that no further request follows. */
+    void endRequest(int stream) throws IOException {
+        send(DATA, END_STREAM, stream, new byte[0]);
     }
 
     void reset(int stream) throws IOException {

@@ -2,6 +2,8 @@ package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +15,7 @@ class SendRoomTest {
     private static final int MAX = 100;
 
     private final AtomicLong nanos = new AtomicLong();
-    private final SendRoom room = new SendRoom(MAX, nanos::get);
+    private final SendRoom room = new SendRoom(new MemoryAccount(Share.GRPC_RESPONSES, MAX), nanos::get);
     private final List<String> events = new ArrayList<>();
 
     private SendRoom.Place place(String name) {

@@ -76,6 +76,9 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     private Leadership leadership = Leadership.ALONE;
     private ManagedChannel channel;
 
+    /** Fixed, so that the limits of the memory shares do not depend on the machine. */
+    private long heapBytes = 1 << 30;
+
     /** @param changed settings, each as {@code key=value} */
     static ServerFixture with(String... changed) {
         ServerFixture fixture = new ServerFixture();
@@ -84,6 +87,12 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
             fixture.settings.put(setting.substring(0, equals), setting.substring(equals + 1));
         }
         return fixture;
+    }
+
+    /** Has its memory budget be that of another heap. */
+    ServerFixture withHeapBytes(long bytes) {
+        heapBytes = bytes;
+        return this;
     }
 
     /** Has it be a node of a cluster of whose leader it knows what it is told. */
@@ -105,7 +114,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
         BrokerPlatform platform = new BrokerPlatform(
                 disk, real.clock(), real.nanoClock(), real.random(), real.newNodeId(), real.listener(), leadership);
-        broker = Broker.open(BrokerConfig.from(configuration), platform, ignored -> store);
+        broker = Broker.open(BrokerConfig.from(configuration, heapBytes), platform, ignored -> store);
         NodeTls tls = tls(configuration);
         sessions = new Sessions(
                 broker,

@@ -47,7 +47,8 @@ final class Attempts {
             if (left == 1) {
                 return CompletableFuture.failedFuture(verdict.apply(failure));
             }
-            Executor later = CompletableFuture.delayedExecutor(BETWEEN.toMillis(), TimeUnit.MILLISECONDS);
+            Executor later =
+                    CompletableFuture.delayedExecutor(BETWEEN.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
             return CompletableFuture.runAsync(() -> {}, later)
                     .thenCompose(waited -> next(attempt, isInVain, verdict, left - 1));
         });

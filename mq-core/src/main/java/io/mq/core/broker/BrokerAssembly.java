@@ -9,6 +9,7 @@ import io.mq.core.delivery.SliceOpener;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
@@ -108,7 +109,9 @@ final class BrokerAssembly {
         for (int shard = 0; shard < shardCount(); shard++) {
             StateChangeRelay relay = new StateChangeRelay(shard == 0, figures, keyring, threads.upkeep());
             relays.add(relay);
-            opened.add(new Shard(shard, data(shard, opener, relay), leadership(shard)));
+            ShardData data = data(shard, opener, relay);
+            Journal journal = new BudgetedJournal(data.journal(), memory.account(Share.JOURNAL));
+            opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, seat.isPresent());
         DeliveryContext delivery = deliveryContext(shards.state());

@@ -56,11 +56,10 @@ public record BrokerConfig(
         int commandBytesMax =
                 Math.min(data.journal().commandBytesMax(), limits.batchBytesMax() + Limits.OVERHEAD_BYTES);
         int entryBytesMax = Math.min(ENTRY_BYTES_MAX, commandBytesMax);
+        // A shard that commits nothing must leave some of the node's share to the others.
+        int queueBytesMax = data.journal().queueBytesMax() / 4 * (shards == 1 ? 4 : 3);
         return new RaftJournalConfig(
-                commandBytesMax,
-                entryBytesMax,
-                Math.max(entryBytesMax, data.journal().queueBytesMax() / shards),
-                ENTRIES_IN_FLIGHT_MAX);
+                commandBytesMax, entryBytesMax, Math.max(entryBytesMax, queueBytesMax), ENTRIES_IN_FLIGHT_MAX);
     }
 
     /** @throws StartupException where values do not go together */
@@ -70,9 +69,10 @@ public record BrokerConfig(
 
     /** The same for a given limit of the heap. */
     public static BrokerConfig from(Configuration configuration, long heapBytes) {
+        MemoryLimits memory = MemoryLimits.from(configuration, heapBytes);
         return new BrokerConfig(
                 configuration.get(NodeSettings.DATA_DIR).toAbsolutePath().normalize(),
-                ShardDataConfig.from(configuration),
+                ShardDataConfig.from(configuration, memory),
                 new DeliveryConfig(
                         configuration.get(DeliverySettings.STALL_TIMEOUT),
                         configuration.get(LimitSettings.SUBSCRIPTIONS_MAX),
@@ -83,7 +83,7 @@ public record BrokerConfig(
                 Math.toIntExact(configuration.get(StorageSettings.SEGMENT_BYTES)),
                 configuration.get(StorageSettings.FREE_BYTES_MIN),
                 configuration.get(DeliverySettings.DELIVERY_THREADS),
-                MemoryLimits.from(configuration, heapBytes),
+                memory,
                 configuration.get(NodeSettings.UPGRADE_DELAY),
                 MasterSecrets.from(configuration, NioDisk.reading()));
     }

@@ -1,10 +1,10 @@
 package io.mq.core.broker;
 
 import io.mq.core.config.Configuration;
-import io.mq.core.config.DeliverySettings;
-import io.mq.core.config.LimitSettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.journal.JournalConfig;
+import io.mq.core.memory.MemoryLimits;
+import io.mq.core.memory.Share;
 
 /** Sizes of the part of the broker that keeps things. */
 public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
@@ -23,13 +23,13 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
         return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / shards), tailBytesMax / shards);
     }
 
-    public static ShardDataConfig from(Configuration configuration) {
+    public static ShardDataConfig from(Configuration configuration, MemoryLimits memory) {
         int fileBytes = Math.toIntExact(configuration.get(StorageSettings.JOURNAL_FILE_BYTES));
         int roundBytes = Math.min(ROUND_BYTES_MAX, fileBytes / 4);
-        int queueBytes = (int) Math.min(Integer.MAX_VALUE, configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX));
+        int queueBytes = (int) Math.min(Integer.MAX_VALUE, memory.of(Share.JOURNAL));
         return new ShardDataConfig(
                 new JournalConfig(fileBytes, roundBytes, Math.max(roundBytes, queueBytes), PLACED_BYTES_MIN),
                 configuration.get(StorageSettings.OPEN_FILES_MAX),
-                configuration.get(DeliverySettings.TAIL_BYTES_MAX));
+                memory.of(Share.TAIL_CACHE));
     }
 }

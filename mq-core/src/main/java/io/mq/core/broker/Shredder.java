@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Shredder {
 
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /** Ten seconds: a thousand topics are wrapped anew in that time, and no client has given up. */
     private static final int LOOKS_MAX = 100;

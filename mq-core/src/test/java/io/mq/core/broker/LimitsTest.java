@@ -18,6 +18,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.GatedDisk;
 import io.mq.core.file.NioDisk;
+import io.mq.core.memory.Share;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -301,14 +302,19 @@ class LimitsTest {
         Map<Boolean, List<CompletableFuture<Published>>> byRefusal =
                 futures.stream().collect(Collectors.partitioningBy(CompletableFuture::isCompletedExceptionally));
         List<CompletableFuture<Published>> refused = byRefusal.get(true);
-        assertThat(refused).hasSize(10);
+        // A sixteenth of the share stays free for small commands.
+        assertThat(refused).hasSize(11);
+        CompletableFuture<?> commit = fixture.broker().groups().commit("g", "t", 0, 0, "");
+        assertThat(commit).isNotDone();
         BrokerException refusal = refusal(() -> refused.get(0).join());
         assertThat(refusal.reason()).isEqualTo(Reason.BROKER_BUSY);
         assertThat(refusal.retryAfter()).isPresent();
+        assertThat(refusal.getMessage()).contains("'journal'", "mq.limits.in-flight-bytes-max");
         disk.open();
         byRefusal.get(false).forEach(CompletableFuture::join);
         publish(Records.record("again"));
-        assertThat(fixture.fetch("t", 0, 0)).hasSize(11);
+        assertThat(fixture.fetch("t", 0, 0)).hasSize(10);
+        assertThat(fixture.broker().memory().account(Share.JOURNAL).used()).isZero();
     }
 
     @Test

@@ -1,0 +1,171 @@
+package io.mq.grpc;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.mq.core.memory.MemoryAccount;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds the responses that gRPC buffers for clients that read slowly or not at all, apart from those in the {@link SendRoom}.
+ * When half of the share is in use, calls buffer less. When all of it is, the call that has waited longest is reset.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class SendBuffers {
+
+    private static final Logger LOG = System.getLogger(SendBuffers.class.getName());
+
+    /** What a call may buffer while memory is short. */
+    private static final int SHORT_READY_BYTES = 4 << 10;
+
+    /** Netty's objects around a message, which outweigh a small one. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 512;
+
+    private final MemoryAccount memory;
+
+    /** Calls that are not ready, longest first. Guarded by {@code this}. */
+    private final Set<Call<?, ?>> stalled = new LinkedHashSet<>();
+
+    SendBuffers(MemoryAccount memory) {
+        this.memory = memory;
+    }
+
+    boolean isShort() {
+        return memory.isHalfFull();
+    }
+
+    /** @param sentBytes how much the call has written so far */
+    <Q, A> Call<Q, A> charge(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
+        return new Call<>(call, outlet, sentBytes);
+    }
+
+    private void add(Call<?, ?> call, long bytes) {
+        List<Call<?, ?>> evicted = new ArrayList<>();
+        synchronized (this) {
+            if (call.hasEnded) {
+                return;
+            }
+            stalled.add(call);
+            call.charged += bytes;
+            memory.charge(bytes);
+            while (memory.used() > memory.limit() && stalled.size() > 1) {
+                Call<?, ?> longest = stalled.iterator().next();
+                remove(longest, true);
+                evicted.add(longest);
+            }
+        }
+        for (Call<?, ?> each : evicted) {
+            each.outlet.reset();
+            LOG.log(
+                    Level.INFO,
+                    "Ended a call whose client does not read: {0}",
+                    memory.refusal().getMessage());
+        }
+    }
+
+    private synchronized void remove(Call<?, ?> call, boolean hasEnded) {
+        call.hasEnded |= hasEnded;
+        if (stalled.remove(call)) {
+            memory.release(call.charged);
+            call.charged = 0;
+        }
+    }
+
+    /** A call that is charged from the message that makes it not ready until it is ready again. One thread at a time sends. */
+    final class Call<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final Outlet outlet;
+        private final LongSupplier sentBytes;
+
+        /** gRPC's default, unless the handler sets another. */
+        private int readyBytes = 32 << 10;
+
+        private long messages;
+
+        /** Written while holding the lock of the {@link SendBuffers}. */
+        private volatile long charged;
+
+        /** Guarded by the same lock. */
+        private boolean hasEnded;
+
+        private Call(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
+            super(call);
+            this.outlet = outlet;
+            this.sentBytes = sentBytes;
+        }
+
+        @Override
+        public void setOnReadyThreshold(int bytes) {
+            readyBytes = bytes;
+            super.setOnReadyThreshold(bytes);
+        }
+
+        @Override
+        public void sendMessage(A message) {
+            long before = sentBytes.getAsLong();
+            super.sendMessage(message);
+            messages++;
+            long bytes = outlet.isSending() ? 0 : sentBytes.getAsLong() - before;
+            if (isUnary()) {
+                // gRPC holds a single response back until the call closes, and counts as ready meanwhile.
+                if (bytes > SHORT_READY_BYTES) {
+                    add(this, bytes);
+                }
+            } else if (!isReady()) {
+                add(this, bytes + MESSAGE_OVERHEAD_BYTES + (charged == 0 ? earlierUnsent(before) : 0));
+                if (isShort() && readyBytes > SHORT_READY_BYTES) {
+                    setOnReadyThreshold(SHORT_READY_BYTES);
+                }
+                // The event loop may have reported readiness before the charge was made.
+                releaseIfReady();
+            }
+        }
+
+        /** gRPC tells only that less than the threshold was unsent before this message. */
+        private long earlierUnsent(long earlierBytes) {
+            long bytes = Math.min(readyBytes, earlierBytes);
+            return bytes == 0 ? 0 : bytes + MESSAGE_OVERHEAD_BYTES * (bytes * messages / earlierBytes);
+        }
+
+        private boolean isUnary() {
+            return getMethodDescriptor().getType().serverSendsOneMessage();
+        }
+
+        private void releaseIfReady() {
+            if (charged > 0 && !isUnary() && isReady()) {
+                remove(this, false);
+            }
+        }
+
+        /** The call's listener, which also releases what is charged. */
+        Listener<Q> listenedToBy(Listener<Q> handler) {
+            return new SimpleForwardingServerCallListener<>(handler) {
+                @Override
+                public void onReady() {
+                    releaseIfReady();
+                    super.onReady();
+                }
+
+                @Override
+                public void onComplete() {
+                    remove(Call.this, true);
+                    super.onComplete();
+                }
+
+                @Override
+                public void onCancel() {
+                    remove(Call.this, true);
+                    super.onCancel();
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.mq.grpc;
+
+import static io.mq.grpc.FailedCallAssert.assertThatCall;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Message;
+import io.grpc.Status.Code;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.proto.FetchRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.Settlement;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients whose calls are legal one by one, and together want more memory than the node has. */
+class MemoryBudgetTest {
+
+    /** Leaves 4 MiB for unsent responses. */
+    @RegisterExtension
+    final ServerFixture server = ServerFixture.with().withHeapBytes(16 << 20);
+
+    @BeforeEach
+    void createTopic() {
+        server.createTopic("t", 1);
+    }
+
+    private MemoryAccount account(Share share) {
+        return server.broker().memory().account(share);
+    }
+
+    private static void call(RawHttp2 client, int number, String method, Message request) throws IOException {
+        byte[] bytes = request.toByteArray();
+        client.beginCall(2 * number + 1, "mq.MessageQueueService/" + method);
+        client.data(
+                2 * number + 1,
+                ByteBuffer.allocate(5 + bytes.length)
+                        .put((byte) 0)
+                        .putInt(bytes.length)
+                        .put(bytes)
+                        .array());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Subscribe", "Fetch"})
+    void callsThatDoNotReadAreResetAndAReaderGetsEverything(String method) throws Exception {
+        server.fill("t", 4, 60_000);
+        Message request = method.equals("Fetch")
+                ? FetchRequest.newBuilder().setTopic("t").setBytesMax(64_000).build()
+                : Requests.reader("t");
+        MemoryAccount buffers = account(Share.GRPC_BUFFERS);
+        try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
+            for (int i = 0; i < 100; i++) {
+                call(client, i, method, request);
+                client.endRequest(2 * i + 1);
+            }
+
+            assertThat(client.await(RawHttp2.RST_STREAM).orElseThrow().error()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM);
+            assertThat(server.subscribe(Requests.reader("t")).await(4)).hasSize(4);
+            await().until(() -> buffers.used() <= buffers.limit());
+        }
+        await().until(() -> buffers.used() == 0);
+    }
+
+    @Test
+    void consumersAreRefusedWhileProducersStillGetThrough() {
+        MemoryAccount connections = account(Share.CONNECTIONS);
+        connections.charge(connections.limit() / 4 * 3);
+
+        assertThatCall(() -> server.queue()
+                        .fetch(FetchRequest.newBuilder().setTopic("t").build()))
+                .hasCode(Code.RESOURCE_EXHAUSTED)
+                .hasReason(Reason.BROKER_BUSY);
+        assertThat(server.publish("t", "m").getOffset()).isZero();
+    }
+
+    @Test
+    void connectionsAndCallsAreChargedWhileTheyAreOpen() throws IOException {
+        MemoryAccount connections = account(Share.CONNECTIONS);
+        await().until(() -> connections.used() == ConnectionLimit.CONNECTION_BYTES);
+        try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
+            for (int i = 0; i < 10; i++) {
+                client.beginCall(2 * i + 1, "mq.MessageQueueService/Publish");
+            }
+            await().until(() -> connections.used() == 2 * ConnectionLimit.CONNECTION_BYTES + 10 * OpenCalls.CALL_BYTES);
+        }
+        await().until(() -> connections.used() == ConnectionLimit.CONNECTION_BYTES);
+    }
+
+    @Test
+    void completeRequestIsChargedUntilItsClientEndsTheCall() throws IOException {
+        try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
+            call(client, 0, "Publish", Requests.message("t", new byte[50_000]).build());
+            client.ping();
+            client.awaitPong();
+            assertThat(account(Share.GRPC_REQUESTS).used()).isGreaterThan(50_000);
+
+            client.endRequest(1);
+
+            await().until(() -> account(Share.GRPC_REQUESTS).used() == 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "gzip"})
+    void requestWithTooManyElementsIsRefusedBeforeItIsParsed(String compression) {
+        SettleRequest request = SettleRequest.newBuilder()
+                .addAllSettlements(Collections.nCopies(RequestElements.MAX + 1, Settlement.getDefaultInstance()))
+                .build();
+
+        assertThatCall(() -> server.queue().withCompression(compression).settle(request))
+                .hasCode(Code.INVALID_ARGUMENT)
+                .hasText("more than 131072 fields and list elements");
+    }
+}
