@@ -200,10 +200,11 @@ public final class Node {
             health = "no answer: " + e;
         }
         return "--- %s, process %s, /health/ready: %s%n%s%n%s%n"
-                .formatted(id(), isAlive() ? "runs" : "has ended", health, threads(), lastLines());
+                .formatted(id(), isAlive() ? "runs" : "has ended", health, dumpThreads(), lastLines());
     }
 
-    private String threads() {
+    /** Dumps its threads into a file, and says where that is. */
+    public String dumpThreads() {
         if (!isAlive()) {
             return "";
         }

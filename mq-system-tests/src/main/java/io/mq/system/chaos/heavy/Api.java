@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 final class Api implements Closeable {
 
     /** Ends a call that hangs outside a round; within one, the end of the round does. */
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Gson JSON = new Gson();
 

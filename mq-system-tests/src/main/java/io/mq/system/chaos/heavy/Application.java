@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ final class Application {
     private final Round round;
     private final Node node;
     private final Api api;
+    private final LongAdder answeredCalls = new LongAdder();
     private final Queue<String> steps = new ConcurrentLinkedQueue<>();
     private final Queue<Promise> promises = new ConcurrentLinkedQueue<>();
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
@@ -52,11 +54,18 @@ final class Application {
 
     /** See {@link Round#call}. */
     <T> T call(Function<Api, T> call) {
-        return round.call(() -> call.apply(api));
+        T answer = round.call(() -> call.apply(api));
+        answeredCalls.increment();
+        return answer;
     }
 
     void send(Consumer<Api> call) {
         round.send(() -> call.accept(api));
+        answeredCalls.increment();
+    }
+
+    long answeredCalls() {
+        return answeredCalls.sum();
     }
 
     /** Runs tasks 0 to {@code tasks - 1} on so many threads, and waits for them. A refused thread leaves out its rest. */
@@ -145,6 +154,6 @@ final class Application {
 
     @Override
     public String toString() {
-        return "%s at %s: %s".formatted(name, node.id(), String.join("; ", steps));
+        return "%s at %s, after %d calls: %s".formatted(name, node.id(), answeredCalls(), String.join("; ", steps));
     }
 }

@@ -116,7 +116,9 @@ final class CatalogOperations {
         Duration time = Duration.ofSeconds(3);
         app.begins("%d streams on %d partitions".formatted(streams, topic.partitions()));
         app.inParallel(streams, streams, dice, (i, own) -> {
-            topic.publish(i % topic.partitions(), Topic.message(own.bytes(100)));
+            if (i < THREADS) {
+                topic.publish(i % topic.partitions(), Topic.message(own.bytes(100)));
+            }
             if (own.oneIn(3)) {
                 PublishStreamRequest init = PublishStreamRequest.newBuilder()
                         .setInit(PublishStreamInit.newBuilder()

@@ -134,8 +134,8 @@ public final class HeavyRun {
         }
         awaitLoad(round, load, Duration.ofMillis(dice.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
         reportDeaths(round);
-        round.endByKilling(victim);
         Duration stall = judgeStalls(round);
+        round.endByKilling(victim);
         if (round.findings().isEmpty()) {
             restartAndCheck(cluster, round, victim, applications, operations.contains(Operation.FULL_DISK));
         }
@@ -144,7 +144,9 @@ public final class HeavyRun {
         progress.printf(
                 "round %d: %s; %d s, bystander delay %d ms, refusals %s%n",
                 number,
-                applications.stream().map(Application::name).toList(),
+                applications.stream()
+                        .map(app -> "%s: %d calls".formatted(app.name(), app.answeredCalls()))
+                        .toList(),
                 Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
                 stall.toMillis(),
                 round.refusals());
@@ -203,12 +205,13 @@ public final class HeavyRun {
         }
     }
 
-    /** Waits until the clients are done, the time is over, or a node has died. */
-    private static void awaitLoad(Round round, List<CompletableFuture<Void>> clients, Duration time)
+    /** Waits until the clients are done, the time is over, a bystander is stalled, or a node has died. */
+    private void awaitLoad(Round round, List<CompletableFuture<Void>> clients, Duration time)
             throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         while (end - System.nanoTime() > 0
                 && !clients.stream().allMatch(CompletableFuture::isDone)
+                && round.longestStalls().values().stream().noneMatch(this::isTooLong)
                 && round.nodes().stream().allMatch(Node::isAlive)) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -224,12 +227,19 @@ public final class HeavyRun {
         }
     }
 
+    private boolean isTooLong(Duration stall) {
+        return stall.compareTo(Duration.ofSeconds(options.stallSeconds)) > 0;
+    }
+
     private Duration judgeStalls(Round round) {
         Duration longest = Duration.ZERO;
         for (Map.Entry<String, Duration> bystander : round.longestStalls().entrySet()) {
             Duration stall = bystander.getValue();
-            if (stall.compareTo(Duration.ofSeconds(options.stallSeconds)) > 0) {
-                round.report(Finding.STALLED, "%s waited %d ms".formatted(bystander.getKey(), stall.toMillis()));
+            if (isTooLong(stall)) {
+                List<String> dumps =
+                        round.nodes().stream().map(Node::dumpThreads).toList();
+                round.report(
+                        Finding.STALLED, "%s waited %d ms; %s".formatted(bystander.getKey(), stall.toMillis(), dumps));
             }
             longest = stall.compareTo(longest) > 0 ? stall : longest;
         }
