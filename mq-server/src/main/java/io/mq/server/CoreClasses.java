@@ -2,9 +2,17 @@ package io.mq.server;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
 /**
  * The application's core, for what runs without the application server. It is in a class loader that goes away again: on
@@ -15,6 +23,9 @@ final class CoreClasses implements Closeable {
     /** Where the assembly puts them in the jar. */
     private static final String CLASSES = "mq/core/";
 
+    /** The jars of the application with the checkpoint store and Derby. */
+    private static final Pattern STORE_JARS = Pattern.compile("mq-ejb\\.jar|lib/derby\\w*\\.jar");
+
     private final URLClassLoader loader;
 
     private CoreClasses(URLClassLoader loader) {
@@ -22,14 +33,37 @@ final class CoreClasses implements Closeable {
     }
 
     static CoreClasses open() throws StartupFailedException {
+        return open(List.of());
+    }
+
+    /** The core with the checkpoint store, whose jars are unpacked to temporary files. */
+    static CoreClasses openWithStore() throws StartupFailedException, IOException {
+        List<URL> jars = new ArrayList<>();
+        try (ZipInputStream ear = new ZipInputStream(RuntimeDirectory.resource("mq/mq.ear"))) {
+            for (ZipEntry entry = ear.getNextEntry(); entry != null; entry = ear.getNextEntry()) {
+                if (STORE_JARS.matcher(entry.getName()).matches()) {
+                    Path jar = Files.createTempFile("mq-inspect", ".jar");
+                    jar.toFile().deleteOnExit();
+                    try (OutputStream out = Files.newOutputStream(jar)) {
+                        ear.transferTo(out);
+                    }
+                    jars.add(jar.toUri().toURL());
+                }
+            }
+        }
+        return open(jars);
+    }
+
+    private static CoreClasses open(List<URL> jars) throws StartupFailedException {
         URL classes = CoreClasses.class.getClassLoader().getResource(CLASSES);
         if (classes == null) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL, "this is not the jar that the build of mq makes; run ./mq server");
         }
         try {
-            return new CoreClasses(
-                    new URLClassLoader(new URL[] {URI.create(classes.toString()).toURL()}));
+            List<URL> all = new ArrayList<>(jars);
+            all.add(URI.create(classes.toString()).toURL());
+            return new CoreClasses(new URLClassLoader(all.toArray(URL[]::new)));
         } catch (IOException e) {
             throw new StartupFailedException(StartupFailedException.INTERNAL, "cannot read the launcher's jar: " + e);
         }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class InspectCommand implements Callable<Integer> {
 
-    private static final String INSPECTION = "io.mq.core.broker.Inspection";
+    private static final String INSPECTION = "io.mq.ejb.derby.DerbyCheckpointStore";
 
     @Option(
             names = "--data-dir",
@@ -27,8 +27,8 @@ final class InspectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (CoreClasses core = CoreClasses.open()) {
-            return (Integer) core.call(INSPECTION, "run", dataDir, System.out, System.err);
+        try (CoreClasses core = CoreClasses.openWithStore()) {
+            return (Integer) core.call(INSPECTION, "inspect", dataDir, System.out, System.err);
         } catch (StartupFailedException e) {
             System.err.println("mq: " + e.getMessage());
             return e.exitStatus();

@@ -162,7 +162,7 @@ final class BrokerAssembly {
                 : new GrownJournalSource(
                         single,
                         shared(seat.get(), shard, dataPlatform),
-                        directory.disk().exists(directory.raft()));
+                        !directory.disk().list(directory.raft()).isEmpty());
     }
 
     private RaftJournalSource shared(ClusterSeat taken, int shard, ShardData.Platform dataPlatform) {

@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.journal.FileJournal;
@@ -10,7 +9,6 @@ import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.JournalReplay;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /**
  * The journal of a single node.
@@ -26,8 +24,8 @@ record FileJournalSource(JournalConfig config, ShardData.Platform platform, Path
     }
 
     @Override
-    public void check(LogPosition checkpoint, Consumer<Command<?>> seen) throws IOException {
-        JournalReplay.check(platform.disk(), directory, checkpoint.index(), seen);
+    public boolean isLocal() {
+        return true;
     }
 
     @Override

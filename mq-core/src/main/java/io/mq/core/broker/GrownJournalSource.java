@@ -1,11 +1,9 @@
 package io.mq.core.broker;
 
-import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.journal.Journal;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /**
  * The journal of a node in a cluster that may have been a single node before: what its own journal holds then comes
@@ -23,11 +21,8 @@ record GrownJournalSource(FileJournalSource single, RaftJournalSource shared, bo
     }
 
     @Override
-    public void check(LogPosition checkpoint, Consumer<Command<?>> seen) throws IOException {
-        if (!hasShared) {
-            single.check(checkpoint, seen);
-        }
-        shared.check(checkpoint, seen);
+    public boolean isLocal() {
+        return !hasShared;
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.mq.core.broker;
 
+import io.mq.core.command.LogPosition;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.JournalInspection;
@@ -27,29 +29,43 @@ public final class Inspection {
 
     private final Disk disk;
     private final Path root;
+    private final CheckpointReader checkpoints;
     private final PrintStream out;
 
     private int damages;
     private long segments;
     private long segmentBytes;
 
-    private Inspection(Disk disk, Path root, PrintStream out) {
+    /** Reads a checkpoint store and checks all of it, without changing it. */
+    @FunctionalInterface
+    public interface CheckpointReader {
+
+        /**
+         * @return the position of the checkpoint; empty if there is no store
+         * @throws CorruptFileException if the store is damaged
+         */
+        Optional<LogPosition> read(Path directory) throws IOException;
+    }
+
+    private Inspection(Disk disk, Path root, CheckpointReader checkpoints, PrintStream out) {
         this.disk = disk;
         this.root = root;
+        this.checkpoints = checkpoints;
         this.out = out;
     }
 
     /**
-     * For a launcher that sees this class through a class loader of its own.
+     * Prints what it finds.
      *
      * @param dataDirectory empty for the one that a node would start in
      * @return the exit status: 0 where all is sound, else the one that a start would have
      */
-    public static int run(String dataDirectory, PrintStream out, PrintStream errors) throws IOException {
+    public static int run(String dataDirectory, CheckpointReader checkpoints, PrintStream out, PrintStream errors)
+            throws IOException {
         try {
             Path root =
                     dataDirectory.isEmpty() ? ProcessSource.read().get(NodeSettings.DATA_DIR) : Path.of(dataDirectory);
-            return new Inspection(NioDisk.reading(), root, out).run();
+            return new Inspection(NioDisk.reading(), root, checkpoints, out).run();
         } catch (StartupException e) {
             errors.println("mq: " + e.getMessage());
             return e.failure().exitStatus();
@@ -68,8 +84,13 @@ public final class Inspection {
                     file.blocks());
             damaged(file.damage(), "    DAMAGED ");
         }
+        List<ShardDirectory> shards = DataDirectory.shards(disk, root);
+        out.printf("%nCheckpoints%n");
+        for (ShardDirectory shard : shards) {
+            inspectCheckpoint(shard);
+        }
         out.printf("%nLogs%n");
-        for (ShardDirectory shard : DataDirectory.shards(disk, root)) {
+        for (ShardDirectory shard : shards) {
             inspectLogs(shard);
         }
         if (disk.exists(DataDirectory.raft(root))) {
@@ -79,6 +100,26 @@ public final class Inspection {
                 "%n%,d segments, %,d bytes, %s%n",
                 segments, segmentBytes, damages == 0 ? "all sound" : damages + " DAMAGED");
         return damages == 0 ? SOUND : StartupFailure.CORRUPT_DATA.exitStatus();
+    }
+
+    private void inspectCheckpoint(ShardDirectory shard) throws IOException {
+        Optional<LogPosition> checkpoint;
+        try {
+            checkpoint = checkpoints.read(shard.checkpoint());
+        } catch (CorruptFileException e) {
+            damaged(Optional.of(e.damage()), "  DAMAGED " + root.relativize(shard.checkpoint()));
+            return;
+        }
+        out.printf(
+                "  shard %d  %s%n",
+                shard.shard(), checkpoint.map(found -> "index " + found.index()).orElse("none"));
+        boolean hasLocalJournal =
+                shard.shard() == 0 && disk.list(DataDirectory.raft(root)).isEmpty();
+        try {
+            new ShardConsistency(shard, hasLocalJournal).requireCheckpointAndJournal(checkpoint, command -> {});
+        } catch (StartupException | CorruptFileException e) {
+            damaged(Optional.of(e.getMessage()), "    DAMAGED ");
+        }
     }
 
     private void inspectLogs(ShardDirectory shard) throws IOException {

@@ -1,11 +1,9 @@
 package io.mq.core.broker;
 
-import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.journal.Journal;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /** Where a shard's journal comes from: the files of this node alone, or a log that it shares with others. */
 public interface JournalSource {
@@ -21,13 +19,8 @@ public interface JournalSource {
      */
     record Replayed(LogPosition applied, long commands, long bytes) {}
 
-    /**
-     * Makes sure that nothing is missing between a checkpoint and what was journaled later. Changes nothing.
-     *
-     * @param seen told of each command that this node by itself knows to have come later
-     * @throws io.mq.core.file.CorruptFileException where something is missing
-     */
-    void check(LogPosition checkpoint, Consumer<Command<?>> seen) throws IOException;
+    /** Whether this node's journal files hold all commands after the checkpoint; false if a Raft log holds them. */
+    boolean isLocal();
 
     /** Applies what this node by itself knows to have come after a checkpoint. */
     Replayed replay(LogPosition checkpoint, StateMachine state) throws IOException;

@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.journal.Journal;
@@ -10,7 +9,6 @@ import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RaftLog;
 import java.io.IOException;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -33,8 +31,8 @@ public record RaftJournalSource(
     }
 
     @Override
-    public void check(LogPosition checkpoint, Consumer<Command<?>> seen) {
-        // The log's own opening says what it lacks.
+    public boolean isLocal() {
+        return false;
     }
 
     @Override

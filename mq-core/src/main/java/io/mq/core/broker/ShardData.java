@@ -11,6 +11,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.journal.Journal;
+import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.seal.Keyring;
 import io.mq.core.state.ShardState;
@@ -21,6 +22,9 @@ import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
@@ -33,6 +37,8 @@ import java.util.random.RandomGenerator;
  * nothing which is acknowledged from then on rests on files that an earlier process may have left unforced.
  */
 public final class ShardData implements Closeable {
+
+    private static final Logger LOG = System.getLogger(ShardData.class.getName());
 
     private final ShardState state;
     private final Journal journal;
@@ -115,10 +121,20 @@ public final class ShardData implements Closeable {
         StateImage image = store.load();
         RequiredKeys keys = new RequiredKeys(platform.keyring());
         keys.check(image);
-        journals.check(image.applied(), keys::check);
+        ShardConsistency consistency = new ShardConsistency(directory, journals.isLocal());
+        consistency.requireCheckpointAndJournal(
+                store.exists() ? Optional.of(image.applied()) : Optional.empty(), keys::check);
         ShardState state = ShardState.restore(image, directory, storage);
         JournalSource.Replayed replay = journals.replay(image.applied(), state);
-        state.completeRecovery();
+        consistency.requireKnownLogs(state);
+        long cutBytes = state.completeRecovery();
+        if (cutBytes > 0 && journals.isLocal()) {
+            LOG.log(
+                    Level.WARNING,
+                    "Cut {0} bytes off the ends of logs in {1}: the node stopped before it journaled them",
+                    cutBytes,
+                    directory.topics());
+        }
         if (!journals.isShared() && replay.applied().equals(LogPosition.START)) {
             state.beginWithNewestLevel();
         }
@@ -127,7 +143,11 @@ public final class ShardData implements Closeable {
             throw diskFull(directory, null);
         }
         state.setListener(listenerOf.apply(state));
+        long journalFile = JournalInspection.newestFile(directory.disk(), directory.journal()) + 1;
         Journal journal = journals.open(replay.applied(), state);
+        if (!journals.isShared()) {
+            directory.lastStart().advanceTo(journalFile);
+        }
         RecoverySummary recovery = new RecoverySummary(
                 replay.commands(), replay.bytes(), platform.nanoClock().getAsLong() - startNanos);
         return new ShardData(state, journal, checkpointer, store, storage, recovery, platform.keyring());

@@ -17,14 +17,20 @@ import java.nio.file.Path;
  * One thread at a time.
  *
  * <h2>Failure</h2>
- * A failed save may be repeated, alone or together with later changes.
+ * A failed save may be repeated, alone or together with later changes. A damaged store throws {@link
+ * io.mq.core.file.CorruptFileException}.
  */
 public interface CheckpointStore extends Closeable {
 
-    /** Opens, or creates, the store in a directory of its own. */
+    /** Opens the store in a directory of its own. */
     @FunctionalInterface
     interface Opener {
         CheckpointStore open(Path directory) throws IOException;
+    }
+
+    /** False until the first save has created the store: a start that is refused leaves no empty one behind. */
+    default boolean exists() {
+        return true;
     }
 
     /** All that was saved; {@link StateImage#EMPTY} in a new store. */

@@ -15,6 +15,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -38,8 +39,8 @@ public final class Checkpointer {
     /** Guarded by {@code this}. A change that could not be saved, to be saved with the next; null while there is none. */
     private StateDelta unsaved;
 
-    /** Guarded by {@code this}. */
-    private long savedIndex;
+    /** Guarded by {@code this}. Negative at first, so that each start saves, which creates a missing store. */
+    private long savedIndex = -1;
 
     /** Guarded by {@code this}. What an open snapshot may need of files that a saved checkpoint does not. */
     private LogFiles kept = LogFiles.NONE;
@@ -134,19 +135,22 @@ public final class Checkpointer {
     public synchronized LogPosition install(IncomingSnapshot snapshot, Journal journal, RaftLog.Replica replica)
             throws IOException {
         StateImage image = snapshot.check();
+        AtomicBoolean isReplaced = new AtomicBoolean();
         LogPosition installed = replica.install(image.applied(), () -> {
             snapshot.accept();
             state.discard();
             IncomingSnapshot.finish(directory, store);
             state.replaceBy(image);
+            isReplaced.set(true);
         });
-        if (!installed.equals(image.applied())) {
+        if (!isReplaced.get()) {
             snapshot.discard();
             return installed;
         }
         unsaved = null;
         kept = LogFiles.NONE;
         savedIndex = image.applied().index();
+        directory.lastCheckpoint().advanceTo(savedIndex);
         coveredBytes.set(journal.bytesWritten());
         completedNanos = nanoClock.getAsLong();
         return installed;
@@ -175,7 +179,7 @@ public final class Checkpointer {
         }
         force(delta.get());
         save(delta.get());
-        deletedTopics.deleteOrphans(state.catalog());
+        deletedTopics.deleteLeftovers(state);
         directory.deleteTree(directory.outgoing());
         return true;
     }
@@ -200,6 +204,7 @@ public final class Checkpointer {
         unsaved = null;
         lastFailure = null;
         savedIndex = delta.applied().index();
+        directory.lastCheckpoint().advanceTo(savedIndex);
         completedNanos = nanoClock.getAsLong();
         freeDisk(delta.files());
     }

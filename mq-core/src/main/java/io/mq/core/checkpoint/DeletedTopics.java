@@ -1,16 +1,18 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.state.Catalog;
 import io.mq.core.state.LogFiles.DeletedTopic;
+import io.mq.core.state.ShardState;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Frees the disk of deleted topics, once a checkpoint no longer knows them. */
 final class DeletedTopics {
+
+    private static final Logger LOG = System.getLogger(DeletedTopics.class.getName());
 
     private final ShardDirectory directory;
 
@@ -25,11 +27,11 @@ final class DeletedTopics {
         directory.deleteTree(directory.topic(deleted.topic()));
     }
 
-    /** Deletes the directories of topics that a crash kept from being deleted. */
-    void deleteOrphans(Catalog catalog) throws IOException {
-        Set<Path> known = catalog.topics().stream().map(directory::topic).collect(Collectors.toSet());
+    /** Deletes the directories that a crash has left of deleted topics. Directories that the state does not know stay. */
+    void deleteLeftovers(ShardState state) throws IOException {
         for (Path path : directory.topicDirectories()) {
-            if (!known.contains(path)) {
+            if (ShardDirectory.topicIdOf(path).stream().anyMatch(state::hasDeleted)) {
+                LOG.log(Level.INFO, "Deleting {0}, whose topic was deleted", path);
                 directory.deleteTree(path);
             }
         }

@@ -9,10 +9,20 @@ public final class CorruptFileException extends IOException {
     private final String place;
 
     public CorruptFileException(Path file, long position, String damage) {
+        this(file, "@%d: %s".formatted(position, damage));
+    }
+
+    /** For damage that a library reports without a position. */
+    public CorruptFileException(Path path, String damage, Throwable cause) {
+        this(path, ": " + damage);
+        initCause(cause);
+    }
+
+    private CorruptFileException(Path file, String place) {
         super(
-                "%s@%d: %s; run 'mq inspect --data-dir DIR' for the extent, and restore this file or the data directory from a copy"
-                        .formatted(file, position, damage));
-        this.place = "@%d: %s".formatted(position, damage);
+                "%s%s; run 'mq inspect --data-dir DIR' for the extent, and keep a copy of the data directory as it is before you restore anything from a backup"
+                        .formatted(file, place));
+        this.place = place;
     }
 
     /** What is wrong and where in the file, without the file's name and the advice. */

@@ -25,6 +25,12 @@ public final class JournalInspection {
      */
     public record Report(Path file, long firstIndex, long nextIndex, int blocks, long bytes, Optional<String> damage) {}
 
+    /** The number of the newest file; 0 if there is none. */
+    public static long newestFile(Disk disk, Path directory) throws IOException {
+        List<Path> files = JournalDirectory.journalFiles(disk, directory);
+        return files.isEmpty() ? 0 : NumberedFile.numberOf(files.get(files.size() - 1));
+    }
+
     public static List<Report> inspect(Disk disk, Path directory) throws IOException {
         List<Report> reports = new ArrayList<>();
         for (Path path : JournalDirectory.journalFiles(disk, directory)) {

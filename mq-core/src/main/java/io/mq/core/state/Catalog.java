@@ -206,6 +206,9 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
+        // A shard without the catalog gives no ids. This is its record of the deletion, by which a start frees the
+        // disk.
+        nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);
         return topic;

@@ -232,11 +232,13 @@ public final class Logs implements StatePart {
     }
 
     /** @throws CorruptFileException where a log lacks a segment that it should have */
-    void completeRecovery() throws IOException {
+    long completeRecovery() throws IOException {
+        long cutBytes = 0;
         for (SegmentLog log : all()) {
-            log.completeRecovery();
+            cutBytes += log.completeRecovery();
         }
         isRecovering = false;
+        return cutBytes;
     }
 
     @Override

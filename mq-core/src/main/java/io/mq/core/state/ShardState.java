@@ -112,10 +112,11 @@ public final class ShardState implements StateMachine {
     /**
      * Call after the journal has been replayed: what logs hold beyond that was never acknowledged, and goes.
      *
+     * @return how many bytes were cut off
      * @throws CorruptFileException where a log lacks a segment that it should have
      */
-    public void completeRecovery() throws IOException {
-        logs.completeRecovery();
+    public long completeRecovery() throws IOException {
+        return logs.completeRecovery();
     }
 
     /** Says who is told of changes from now on; to be called before commands are applied by another thread. */

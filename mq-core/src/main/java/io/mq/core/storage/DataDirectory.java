@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The one directory in which a node keeps everything: locked by one process, stamped with the node's id and the
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * <tr><td>{@code journal/}</td><td>commands since the last checkpoint</td></tr>
  * <tr><td>{@code checkpoint/}</td><td>the checkpoint store's own</td></tr>
  * <tr><td>{@code shards/<shard>/topics/<name>-<id>/<partition>/}</td><td>segments</td></tr>
+ * <tr><td>{@code shards/<shard>/<number>.last-*}</td><td>{@linkplain Watermark watermarks}</td></tr>
  * <tr><td>{@code raft/}</td><td>in a cluster: the replicated log, the engine's own</td></tr>
  * <tr><td>{@code incoming/}, {@code outgoing/}</td><td>in a cluster: a checkpoint on its way from or to another
  * node</td></tr>
@@ -174,7 +176,7 @@ public final class DataDirectory implements Closeable {
         if (foreign.isPresent()) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "%s is not empty (%s) and has no %s, so it is no mq data directory; choose another --data-dir"
+                    "%s is not empty (%s) and has no %s, so it is no mq data directory; choose another --data-dir, or put that file back if a node has stored its data here"
                             .formatted(root, foreign.get().getFileName(), STAMP));
         }
     }
@@ -202,12 +204,15 @@ public final class DataDirectory implements Closeable {
         return new ShardDirectory(disk, root, shard);
     }
 
-    /** Where the shards are that a data directory, which need not be open, has something of, in their order. */
+    /** Where the shards are that a data directory, which need not be open, has something of, in their order; the first always. */
     public static List<ShardDirectory> shards(Disk disk, Path root) throws IOException {
-        return disk.list(root.resolve("shards")).stream()
-                .map(path -> path.getFileName().toString())
+        return Stream.concat(
+                        Stream.of("0"),
+                        disk.list(root.resolve("shards")).stream()
+                                .map(path -> path.getFileName().toString()))
                 .filter(name -> name.matches("\\d{1,4}"))
                 .map(Integer::valueOf)
+                .distinct()
                 .sorted()
                 .map(shard -> new ShardDirectory(disk, root, shard))
                 .toList();

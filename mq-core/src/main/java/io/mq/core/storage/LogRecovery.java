@@ -73,8 +73,7 @@ final class LogRecovery {
 
     /** Requires what the checkpoint had forced, and answers how many bytes there are. */
     private long requireForced(LogSegment active) throws IOException {
-        Disk disk = storage.disk();
-        long found = disk.exists(active.file()) ? disk.size(active.file()) : 0;
+        long found = sizeOnDisk(active);
         if (found < active.size()) {
             throw new CorruptFileException(
                     active.file(),
@@ -89,10 +88,11 @@ final class LogRecovery {
      *
      * @param segments as the replay has left them
      * @param start the first offset that may be read
+     * @return how many bytes were cut off
      * @throws CorruptFileException where a segment that should be there is not: one may be missing only if the log's
      *     start, which the replay has moved, lies behind it
      */
-    void complete(LogSegment[] segments, long start) throws IOException {
+    long complete(LogSegment[] segments, long start) throws IOException {
         LogSegment oldest = segments[0];
         if (oldest.baseOffset() > start) {
             throw new CorruptFileException(
@@ -100,24 +100,32 @@ final class LogRecovery {
                     0,
                     "the oldest segment starts at offset %d, but the log at %d".formatted(oldest.baseOffset(), start));
         }
-        if (hasTail || !leftovers.isEmpty()) {
-            cutBack(segments);
-        }
+        return hasTail || !leftovers.isEmpty() ? cutBack(segments) : 0;
     }
 
-    private void cutBack(LogSegment[] segments) throws IOException {
+    private long cutBack(LogSegment[] segments) throws IOException {
+        long cutBytes = 0;
         for (LogSegment segment : segments) {
             if (segment.baseOffset() >= checkpoint.activeBase()) {
+                cutBytes += Math.max(0, sizeOnDisk(segment) - segment.reserved());
                 segment.cutBack();
                 leftovers.remove(segment.baseOffset());
             }
         }
         for (long base : leftovers) {
-            LogSegment.sealed(storage.files(), directory, base, 0).delete();
+            LogSegment leftover = LogSegment.sealed(storage.files(), directory, base, 0);
+            cutBytes += sizeOnDisk(leftover);
+            leftover.delete();
         }
         if (!leftovers.isEmpty()) {
             // One that came back after a power cut might pass for a segment, once the log has grown beyond its offset.
             storage.disk().forceDirectory(directory);
         }
+        return cutBytes;
+    }
+
+    private long sizeOnDisk(LogSegment segment) throws IOException {
+        Disk disk = storage.disk();
+        return disk.exists(segment.file()) ? disk.size(segment.file()) : 0;
     }
 }

@@ -95,14 +95,14 @@ public final class SegmentLog {
     /**
      * Call after a recovery has replayed the journal: gives up what the files hold beyond that.
      *
+     * @return how many bytes were cut off
      * @throws CorruptFileException where a segment that should be there is not: one may be missing only if the log's
      *     start, which the replay has moved, lies behind it
      */
-    public void completeRecovery() throws IOException {
-        if (recovery != null) {
-            recovery.complete(segments.all(), start);
-            recovery = null;
-        }
+    public long completeRecovery() throws IOException {
+        long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), start);
+        recovery = null;
+        return cutBytes;
     }
 
     public long start() {

@@ -6,6 +6,9 @@ import io.mq.core.message.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where a node keeps what belongs to one shard; {@link DataDirectory} shows the layout. What the first shard keeps beside
@@ -18,6 +21,8 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
 
     /** Leaves room for the id behind it: a directory entry has at most 255 bytes on common file systems. */
     private static final int TOPIC_NAME_CHARS_MAX = 200;
+
+    private static final Pattern TOPIC_DIRECTORY = Pattern.compile("[A-Za-z0-9._-]+-([1-9][0-9]{0,8})");
 
     private Path own() {
         return root.resolve("shards").resolve(Integer.toString(shard));
@@ -46,6 +51,16 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return place("outgoing");
     }
 
+    /** The index of the newest checkpoint that was saved. */
+    public Watermark lastCheckpoint() {
+        return new Watermark(disk, own(), ".last-checkpoint");
+    }
+
+    /** The number of the journal file that the last start of a single node opened. */
+    public Watermark lastStart() {
+        return new Watermark(disk, own(), ".last-start");
+    }
+
     /** Where the directories of all topics are. */
     public Path topics() {
         return own().resolve("topics");
@@ -56,6 +71,12 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         String name = topic.name();
         String shown = name.length() <= TOPIC_NAME_CHARS_MAX ? name : name.substring(0, TOPIC_NAME_CHARS_MAX);
         return topics().resolve(shown + "-" + topic.id());
+    }
+
+    /** The id in the name of a topic's directory; empty if mq gives no directory such a name. */
+    public static OptionalInt topicIdOf(Path topic) {
+        Matcher name = TOPIC_DIRECTORY.matcher(topic.getFileName().toString());
+        return name.matches() ? OptionalInt.of(Integer.parseInt(name.group(1))) : OptionalInt.empty();
     }
 
     public Path partition(Topic topic, PartitionId partition) {

@@ -87,7 +87,7 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     StartupFailure.CORRUPT_DATA,
-                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; restore it, or empty the data directory to let the node join its cluster anew"
+                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; restore it, or move the data directory aside to let the node join its cluster anew"
                             .formatted(path),
                     e);
         } catch (IOException e) {

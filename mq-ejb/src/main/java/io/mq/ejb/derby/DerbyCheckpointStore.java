@@ -1,7 +1,9 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.broker.Inspection;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
+import io.mq.core.error.StartupException;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.Placement;
 import io.mq.core.state.Backlogs;
@@ -13,6 +15,8 @@ import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.Timetables;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -26,7 +30,7 @@ import java.util.Set;
 /** Keeps the checkpoint in an embedded Derby database: one checkpoint, one transaction. */
 public final class DerbyCheckpointStore implements CheckpointStore {
 
-    private static final String DATABASE = "derby";
+    static final String DATABASE = "derby";
 
     /** One for each table of the state. */
     private static final List<CheckpointTable<?, ?>> TABLES = List.of(
@@ -47,22 +51,45 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new PageTable(Timetables.PAGES));
 
     private final Path directory;
-    private final DerbyDatabase database;
+
+    /** Null until it is first used. */
+    private DerbyDatabase database;
+
     private boolean isClosed;
 
-    private DerbyCheckpointStore(Path directory, DerbyDatabase database) {
+    private DerbyCheckpointStore(Path directory) {
         this.directory = directory;
-        this.database = database;
     }
 
-    /** Opens the store in a directory of its own, creating it where it is missing. */
-    public static DerbyCheckpointStore open(Path directory) throws IOException {
+    /** Opens the store in a directory of its own. The first save creates it. */
+    public static DerbyCheckpointStore open(Path directory) {
         requireComplete();
-        try {
-            return new DerbyCheckpointStore(directory, DerbyDatabase.open(directory.resolve(DATABASE)));
-        } catch (SQLException e) {
-            throw failed(directory, "opened", e);
+        return new DerbyCheckpointStore(directory);
+    }
+
+    /**
+     * Runs {@code mq inspect}, for a launcher that sees this class through a class loader of its own.
+     *
+     * @see Inspection#run
+     */
+    public static int inspect(String dataDirectory, PrintStream out, PrintStream errors) throws IOException {
+        DerbySystem.discardLog();
+        return Inspection.run(dataDirectory, DerbyInspection::read, out, errors);
+    }
+
+    private DerbyDatabase database() throws IOException, SQLException {
+        if (isClosed) {
+            throw new IOException("the checkpoint store in %s is closed".formatted(directory));
         }
+        if (database == null) {
+            database = DerbyDatabase.open(directory.resolve(DATABASE));
+        }
+        return database;
+    }
+
+    @Override
+    public boolean exists() {
+        return database != null || !Files.notExists(directory.resolve(DATABASE));
     }
 
     private static void requireComplete() {
@@ -76,13 +103,15 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public StateImage load() throws IOException {
         try {
-            return database.transact(DerbyCheckpointStore::load);
-        } catch (SQLException e) {
-            throw failed(directory, "read", e);
+            return exists() ? database().transact(DerbyCheckpointStore::load) : StateImage.EMPTY;
+        } catch (StartupException newerSchema) {
+            throw newerSchema;
+        } catch (SQLException | RuntimeException e) {
+            throw DerbyFailures.ofReading(directory, e);
         }
     }
 
-    private static StateImage load(Connection connection) throws SQLException {
+    static StateImage load(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery("SELECT applied_term, applied_index, next_topic_id FROM checkpoint")) {
@@ -101,7 +130,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public void save(StateDelta delta) throws IOException {
         try {
-            database.transact(connection -> {
+            database().transact(connection -> {
                 for (CheckpointTable<?, ?> table :
                         tables(connection, delta.tables().keySet())) {
                     table.save(connection, delta);
@@ -110,7 +139,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
                 return null;
             });
         } catch (SQLException e) {
-            throw failed(directory, "written", e);
+            throw DerbyFailures.ofWriting(directory, e);
         }
     }
 
@@ -140,7 +169,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public void replace(StateImage image) throws IOException {
         try {
-            database.transact(connection -> {
+            database().transact(connection -> {
                 for (CheckpointTable<?, ?> table :
                         tables(connection, image.tables().keySet())) {
                     table.replace(connection, image);
@@ -149,35 +178,15 @@ public final class DerbyCheckpointStore implements CheckpointStore {
                 return null;
             });
         } catch (SQLException e) {
-            throw failed(directory, "written", e);
+            throw DerbyFailures.ofWriting(directory, e);
         }
-    }
-
-    private static IOException failed(Path directory, String what, SQLException e) {
-        return new IOException(
-                "the checkpoint store cannot be %s in %s: %s".formatted(what, directory, rootMessage(e)), e);
-    }
-
-    /** Derby's outermost message often says no more than that the next exception has the details. */
-    private static String rootMessage(SQLException e) {
-        Throwable root = e;
-        for (Throwable next = e; next != null; next = next(root)) {
-            root = next;
-        }
-        return root.getMessage();
-    }
-
-    private static Throwable next(Throwable failure) {
-        return failure instanceof SQLException sql && sql.getNextException() != null
-                ? sql.getNextException()
-                : failure.getCause();
     }
 
     @Override
     public void close() {
-        if (!isClosed) {
-            isClosed = true;
+        if (!isClosed && database != null) {
             database.close();
         }
+        isClosed = true;
     }
 }

@@ -79,7 +79,7 @@ final class DerbyDatabase implements Closeable {
         return source;
     }
 
-    private static void deleteTree(Path root) throws IOException {
+    static void deleteTree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }
@@ -94,7 +94,7 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
-    private static List<Path> tree(Path root, Comparator<Path> order) throws IOException {
+    static List<Path> tree(Path root, Comparator<Path> order) throws IOException {
         try (Stream<Path> paths = Files.walk(root)) {
             return paths.sorted(order).toList();
         }
@@ -121,9 +121,18 @@ final class DerbyDatabase implements Closeable {
                 connection.commit();
                 return result;
             } catch (SQLException | IOException | RuntimeException e) {
-                connection.rollback();
+                rollBack(connection, e);
                 throw e;
             }
+        }
+    }
+
+    /** Derby closes the connection when it finds damage, and "No current connection" must not hide that cause. */
+    private static void rollBack(Connection connection, Exception cause) {
+        try {
+            connection.rollback();
+        } catch (SQLException e) {
+            cause.addSuppressed(e);
         }
     }
 

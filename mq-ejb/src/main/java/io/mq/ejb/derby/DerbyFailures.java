@@ -1,0 +1,73 @@
+package io.mq.ejb.derby;
+
+import io.mq.core.file.CorruptFileException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Tells a damaged database from one that cannot be used at the moment, and finds the cause in Derby's exceptions. */
+final class DerbyFailures {
+
+    /** The SQL states of Derby's storage layer: pages, containers, indexes and the transaction log. */
+    private static final String STORAGE_STATES = "XS";
+
+    private static final String BOOTED_ELSEWHERE = "XSDB6";
+
+    private static final List<String> SYSTEM_ERRORS = List.of(
+            "No space left", "quota exceeded", "Permission denied", "Read-only file system", "Too many open files");
+
+    /** Derby may append a dump of a whole page, and with it password hashes. */
+    private static final int MESSAGE_CHARS_MAX = 300;
+
+    private DerbyFailures() {}
+
+    /** A sound database can always be opened and read, so only the system can be another cause. */
+    static IOException ofReading(Path directory, Exception failure) {
+        return of(directory, "read", failure, true);
+    }
+
+    static IOException ofWriting(Path directory, SQLException failure) {
+        boolean isInStorage = chain(failure).anyMatch(each -> stateOf(each).startsWith(STORAGE_STATES));
+        boolean isInFileSystem = chain(failure).anyMatch(IOException.class::isInstance);
+        return of(directory, "written", failure, isInStorage && !isInFileSystem);
+    }
+
+    private static IOException of(Path directory, String action, Exception failure, boolean mayBeDamage) {
+        // Derby's outermost message often says no more than that the next exception has the details.
+        Throwable root = chain(failure).reduce((outer, inner) -> inner).orElseThrow();
+        String cause = firstLine(root instanceof SQLException ? root.getMessage() : root.toString());
+        return mayBeDamage && chain(failure).noneMatch(DerbyFailures::isOfTheSystem)
+                ? new CorruptFileException(directory, "the checkpoint database is damaged: " + cause, failure)
+                : new IOException(
+                        "the checkpoint store cannot be %s in %s: %s".formatted(action, directory, cause), failure);
+    }
+
+    private static String firstLine(String message) {
+        String line = message.lines().findFirst().orElse("").replaceFirst(", page dump follows.*", "");
+        return line.substring(0, Math.min(line.length(), MESSAGE_CHARS_MAX));
+    }
+
+    private static boolean isOfTheSystem(Throwable failure) {
+        return failure instanceof OutOfMemoryError
+                || failure instanceof AccessDeniedException
+                || stateOf(failure).equals(BOOTED_ELSEWHERE)
+                || SYSTEM_ERRORS.stream().anyMatch(String.valueOf(failure.getMessage())::contains);
+    }
+
+    private static String stateOf(Throwable failure) {
+        return failure instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+    }
+
+    private static Stream<Throwable> chain(Throwable failure) {
+        return Stream.iterate(
+                failure,
+                Objects::nonNull,
+                each -> each instanceof SQLException sql && sql.getNextException() != null
+                        ? sql.getNextException()
+                        : each.getCause());
+    }
+}

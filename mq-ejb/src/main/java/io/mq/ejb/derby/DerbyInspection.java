@@ -1,0 +1,63 @@
+package io.mq.ejb.derby;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.StartupException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Checks a checkpoint database. It works on a temporary copy, because Derby writes to every database that it opens. */
+final class DerbyInspection {
+
+    /** Compares each table, Derby's own included, with its indexes, and so reads all their pages. */
+    private static final String CHECK_TABLES = """
+            SELECT SYSCS_UTIL.SYSCS_CHECK_TABLE(s.schemaname, t.tablename)
+            FROM sys.sysschemas s, sys.systables t
+            WHERE s.schemaid = t.schemaid AND t.tabletype IN ('T', 'S')""";
+
+    private DerbyInspection() {}
+
+    /** As {@link io.mq.core.broker.Inspection.CheckpointReader#read}. */
+    static Optional<LogPosition> read(Path directory) throws IOException {
+        Path database = directory.resolve(DerbyCheckpointStore.DATABASE);
+        if (!Files.isDirectory(database)) {
+            return Optional.empty();
+        }
+        Path temporary = Files.createTempDirectory("mq-inspect");
+        try (DerbyDatabase copy = DerbyDatabase.open(copy(database, temporary.resolve(database.getFileName())))) {
+            return Optional.of(copy.transact(DerbyInspection::check));
+        } catch (StartupException newerSchema) {
+            throw newerSchema;
+        } catch (SQLException | RuntimeException e) {
+            throw DerbyFailures.ofReading(directory, e);
+        } finally {
+            DerbyDatabase.deleteTree(temporary);
+        }
+    }
+
+    private static Path copy(Path source, Path target) throws IOException {
+        for (Path path : DerbyDatabase.tree(source, Comparator.naturalOrder())) {
+            // A lock file would make the copy look as if another process had it open.
+            if (!path.toString().endsWith(".lck")) {
+                Files.copy(path, target.resolve(source.relativize(path)));
+            }
+        }
+        return target;
+    }
+
+    private static LogPosition check(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet tables = statement.executeQuery(CHECK_TABLES)) {
+            while (tables.next()) {
+                // Fetching a row checks its table, and throws if that is damaged.
+            }
+        }
+        return DerbyCheckpointStore.load(connection).applied();
+    }
+}

@@ -1,0 +1,184 @@
+package io.mq.ejb.derby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.mq.core.access.User;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.broker.BrokerListener;
+import io.mq.core.broker.BrokerPlatform;
+import io.mq.core.broker.Inspection;
+import io.mq.core.broker.PublishRequest;
+import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.config.Configuration;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.message.TopicConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A real data directory whose database is damaged or moved aside: the start and {@code mq inspect} say so. */
+class DamagedDataDirectoryTest {
+
+    private static final String TOPIC = "precious";
+
+    @TempDir
+    private static Path sound;
+
+    @TempDir
+    private Path root;
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    @BeforeAll
+    static void storeAMessage() throws IOException {
+        try (Broker broker = open(sound)) {
+            broker.topics().create(TOPIC, 1, TopicConfig.DEFAULTS).join();
+            broker.publisher()
+                    .publish(new PublishRequest(
+                            TOPIC, OptionalInt.empty(), ShardDataFixture.record("m"), false, Optional.empty()))
+                    .join();
+            broker.accessEntries()
+                    .put(new User("indexed", Optional.empty(), Set.of(), "").toEntry(), Expected.NOTHING)
+                    .join();
+        }
+        // The journal no longer holds these commands after another start.
+        open(sound).close();
+    }
+
+    @BeforeEach
+    void copy() throws IOException {
+        for (Path path : DerbyDatabase.tree(sound, Comparator.naturalOrder())) {
+            Files.copy(path, root.resolve(sound.relativize(path)), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private static Broker open(Path data) {
+        Map<String, String> settings = Map.of(
+                "mq.data-dir", data.toString(),
+                "mq.journal.file-bytes", "2MiB",
+                "mq.limits.message-bytes-max", "512KiB",
+                "mq.storage.free-bytes-min", "1");
+        BrokerConfig config =
+                BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))));
+        return Broker.open(config, BrokerPlatform.real(BrokerListener.NONE), DerbyCheckpointStore::open);
+    }
+
+    private int inspect() throws IOException {
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        return Inspection.run(root.toString(), DerbyInspection::read, out, out);
+    }
+
+    private static Map<Path, String> contents(Path directory) throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        for (Path path : DerbyDatabase.tree(directory, Comparator.naturalOrder())) {
+            if (Files.isRegularFile(path)) {
+                contents.put(path, Files.readString(path, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return contents;
+    }
+
+    /** The files of tables and indexes with a text in them, in the order of their creation. */
+    private List<Path> filesWith(String text) throws IOException {
+        return contents(root.resolve("checkpoint/derby/seg0")).entrySet().stream()
+                .filter(file -> file.getValue().contains(text))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static void flipBit(Path file, String where) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        content[new String(content, StandardCharsets.ISO_8859_1).indexOf(where)] ^= 1;
+        Files.write(file, content);
+    }
+
+    private void assertRefusedAndNamed(String... texts) throws IOException {
+        Map<Path, String> segments = contents(root.resolve("shards"));
+
+        assertThat(inspect()).isEqualTo(StartupFailure.CORRUPT_DATA.exitStatus());
+        StartupException refusal = catchThrowableOfType(StartupException.class, () -> open(root));
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains(texts);
+        assertThat(refusal).hasMessageContainingAll(texts).hasMessageNotContaining("\n");
+        assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
+        assertThat(contents(root.resolve("shards"))).isEqualTo(segments);
+    }
+
+    @Test
+    void inspectionOfASoundDatabaseChangesNothing() throws IOException {
+        Map<Path, String> before = contents(root);
+
+        assertThat(inspect()).isZero();
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("shard 0  index ", "all sound");
+        assertThat(contents(root).equals(before)).isTrue();
+    }
+
+    @Test
+    void flippedBitInATableIsNamed() throws IOException {
+        flipBit(filesWith(TOPIC).get(0), TOPIC);
+
+        assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
+    }
+
+    @Test
+    void inspectionFindsAFlippedBitInAnIndex() throws IOException {
+        flipBit(filesWith("indexed").get(1), "indexed");
+
+        assertThat(inspect()).isEqualTo(StartupFailure.CORRUPT_DATA.exitStatus());
+    }
+
+    @Test
+    void missingFileOfATableIsNamed() throws IOException {
+        Files.delete(filesWith(TOPIC).get(0));
+
+        assertRefusedAndNamed("the checkpoint database is damaged");
+    }
+
+    @Test
+    void missingServicePropertiesAreNamed() throws IOException {
+        Files.delete(root.resolve("checkpoint/derby/service.properties"));
+
+        assertRefusedAndNamed("the checkpoint database is damaged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "checkpoint, 'checkpoint is missing'",
+        "journal, the journal is missing",
+        "checkpoint journal, 'checkpoint is missing'"
+    })
+    void partsThatWereMovedAsideAreNamedAndCanBePutBack(String parts, String finding) throws IOException {
+        for (String part : parts.split(" ")) {
+            Files.move(root.resolve(part), root.resolve(part + ".aside"));
+        }
+
+        assertRefusedAndNamed(finding, "nothing was deleted");
+
+        for (String part : parts.split(" ")) {
+            Files.move(root.resolve(part + ".aside"), root.resolve(part));
+        }
+        assertThat(inspect()).isZero();
+    }
+}
