@@ -3,6 +3,7 @@ package io.mq.batch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Gathers records for a batch. Used again after each {@link #build}, without giving its memory back.
@@ -34,6 +35,34 @@ public final class BatchBuilder {
     public static int sizeOf(Record record) {
         int size = RecordCodec.sizeOf(record);
         return Math.addExact(1 + Varint.sizeOf(size), size);
+    }
+
+    /** The same for a record that is encoded. */
+    public static int sizeOf(ByteBuffer encoded) {
+        return 1 + Varint.sizeOf(encoded.remaining()) + encoded.remaining();
+    }
+
+    /**
+     * Copies a run of a stored batch's records, without decoding them, into a batch with their offsets and time.
+     *
+     * @param first the number of the run's first record in {@code whole}
+     */
+    public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> run, Compression compression) {
+        int regionSize = run.stream().mapToInt(BatchBuilder::sizeOf).sum();
+        ByteBuffer bytes = allocate(RecordBatch.HEADER_BYTES + regionSize).position(RecordBatch.HEADER_BYTES);
+        for (ByteBuffer record : run) {
+            bytes.put((byte) RecordsRegion.RECORD_TAG);
+            Varint.put(bytes, record.remaining());
+            bytes.put(record.duplicate());
+        }
+        RecordBatch part = RecordBatch.around(
+                compression == Compression.NONE ? bytes.array() : compress(bytes, compression),
+                run.size(),
+                compression,
+                regionSize);
+        part.stampAppendTime(whole.appendTimeMillis());
+        part.stamp(whole.baseOffset() + first, whole.leaderEpoch());
+        return part;
     }
 
     /** Adds a record, whose content is copied. */
@@ -73,18 +102,21 @@ public final class BatchBuilder {
     /** Makes a batch of what was added, at least one record, and starts anew. */
     public RecordBatch build() {
         int regionSize = buffer.position() - RecordBatch.HEADER_BYTES;
-        byte[] bytes;
-        if (compression == Compression.NONE) {
-            bytes = Arrays.copyOf(buffer.array(), buffer.position());
-        } else {
-            byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(regionSize)];
-            int size = compression.compress(
-                    buffer.array(), RecordBatch.HEADER_BYTES, regionSize, target, RecordBatch.HEADER_BYTES);
-            bytes = Arrays.copyOf(target, RecordBatch.HEADER_BYTES + size);
-        }
+        byte[] bytes = compression == Compression.NONE
+                ? Arrays.copyOf(buffer.array(), buffer.position())
+                : compress(buffer, compression);
         RecordBatch batch = RecordBatch.around(bytes, count, compression, regionSize);
         clear();
         return batch;
+    }
+
+    /** Both the source, up to its position, and the result have room for the header before the region. */
+    private static byte[] compress(ByteBuffer source, Compression compression) {
+        int regionSize = source.position() - RecordBatch.HEADER_BYTES;
+        byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(regionSize)];
+        int size = compression.compress(
+                source.array(), RecordBatch.HEADER_BYTES, regionSize, target, RecordBatch.HEADER_BYTES);
+        return Arrays.copyOf(target, RecordBatch.HEADER_BYTES + size);
     }
 
     private void clear() {

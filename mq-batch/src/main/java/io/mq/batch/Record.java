@@ -15,6 +15,12 @@ import java.util.stream.Stream;
  */
 public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
 
+    /** The objects of one decoded header, here and in an answer. */
+    private static final int HEADER_HEAP_BYTES = 128;
+
+    /** The bounds on the number of messages cover so many headers each. */
+    private static final int HEADERS_USUAL = 16;
+
     public record Header(String name, String value) {}
 
     /** What the size limit of a message counts: key, payload and headers. */
@@ -25,6 +31,11 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** Names and values of all headers, in UTF-8. */
     public int headerBytes() {
         return RecordCodec.headersSize(headers);
+    }
+
+    /** What an unusual number of headers takes of the heap beyond their text; 0 for most records. */
+    public int headerOverheadBytes() {
+        return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;
     }
 
     /** This record with more headers, in the place of those that have their names. */

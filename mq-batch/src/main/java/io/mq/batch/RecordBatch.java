@@ -246,7 +246,8 @@ public final class RecordBatch {
     }
 
     /**
-     * The records, each as the bytes of one {@code mq.Record}; {@link RecordCodec#decode} reads them.
+     * The records, each as the bytes of one {@code mq.Record}; {@link RecordCodec#decode} reads them. The list is a view of the
+     * decompressed region, and makes a new buffer for each access.
      *
      * @throws InvalidBatchException where the region does not hold what the header says: nobody has looked into a
      *     compressed one before
@@ -256,7 +257,7 @@ public final class RecordBatch {
             throw new IllegalStateException(
                     "the batch of offset %d is read before it is opened".formatted(baseOffset()));
         }
-        return RecordsRegion.split(compression().decompress(region(), uncompressedSize()), count());
+        return new EncodedRecords(compression().decompress(region(), uncompressedSize()), count());
     }
 
     /** What lies behind the header, compressed or not. */

@@ -22,6 +22,12 @@ import java.util.Optional;
  */
 public final class RecordCodec {
 
+    /** Of a record in a batch. A decoded header takes 20 times its smallest encoding, so the record's size is no bound. */
+    public static final int HEADERS_MAX = 100_000;
+
+    /** Leaves room for the headers that the broker adds to a dead letter. */
+    private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
+
     private static final int PAYLOAD = 2 << 3 | 2;
     private static final int HEADER = 3 << 3 | 2;
     private static final int KEY = 6 << 3 | 2;
@@ -41,6 +47,11 @@ public final class RecordCodec {
             size += fieldSize(entrySize(header));
         }
         return size + record.key().map(k -> fieldSize(k.remaining())).orElse(0);
+    }
+
+    /** Its encoded size and its {@linkplain Record#headerOverheadBytes overhead}: what counts towards a bound on memory. */
+    public static int weightOf(Record record) {
+        return sizeOf(record) + record.headerOverheadBytes();
     }
 
     static void encode(Record record, ByteBuffer target) {
@@ -97,13 +108,34 @@ public final class RecordCodec {
     }
 
     /**
-     * Refuses a record that not everybody could read: one that is no protobuf message, or whose text is not UTF-8.
+     * Refuses a record that not everybody could read: one that is no protobuf message, whose text is not UTF-8, or
+     * that has too many headers.
      *
      * @param in the record, of which nothing is left afterwards
      * @throws InvalidBatchException saying what is wrong, and with which header
      */
     public static void requireReadable(ByteBuffer in) {
-        walk(in, true);
+        requireHeaders(walk(in, true), DECODED_HEADERS_MAX);
+    }
+
+    /** As {@link #requireReadable}, for a record that a producer sends. */
+    static void requirePublishable(ByteBuffer in) {
+        requireHeaders(walk(in, true), HEADERS_MAX);
+    }
+
+    private static void requireHeaders(int found, int max) {
+        if (found > max) {
+            throw new InvalidBatchException("it has %d headers, at most %d are allowed".formatted(found, HEADERS_MAX));
+        }
+    }
+
+    /**
+     * Whether decoding a record would take too much memory. Does not look into one that is too short for that.
+     *
+     * @throws InvalidBatchException where it looks, and the bytes are not a record
+     */
+    public static boolean hasTooManyHeaders(ByteBuffer source) {
+        return source.remaining() > 2 * DECODED_HEADERS_MAX && walk(source.duplicate(), false) > DECODED_HEADERS_MAX;
     }
 
     /** Whether {@link #decode} can read these bytes; text that is not UTF-8 does not keep it from that. */
@@ -116,18 +148,22 @@ public final class RecordCodec {
         }
     }
 
-    private static void walk(ByteBuffer in, boolean isTextChecked) {
+    /** Returns the number of headers. */
+    private static int walk(ByteBuffer in, boolean isTextChecked) {
         int end = in.limit();
+        int headers = 0;
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
             if (tag == HEADER) {
                 int length = length(in);
                 walkHeader(in.limit(in.position() + length), isTextChecked);
                 in.limit(end);
+                headers++;
             } else {
                 skip(in, tag);
             }
         }
+        return headers;
     }
 
     private static void walkHeader(ByteBuffer in, boolean isTextChecked) {
@@ -189,7 +225,7 @@ public final class RecordCodec {
     }
 
     /** The next length-delimited field's content; moves {@code in} past it. */
-    static ByteBuffer lengthDelimited(ByteBuffer in) {
+    private static ByteBuffer lengthDelimited(ByteBuffer in) {
         int length = length(in);
         ByteBuffer content = in.slice(in.position(), length);
         in.position(in.position() + length);
@@ -197,7 +233,7 @@ public final class RecordCodec {
     }
 
     /** The length before a length-delimited field's content, all of which is there. */
-    private static int length(ByteBuffer in) {
+    static int length(ByteBuffer in) {
         int length = Varint.get(in);
         if (length < 0 || length > in.remaining()) {
             throw malformed("a field's length %d goes past its end".formatted(length));

@@ -1,8 +1,6 @@
 package io.mq.batch;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The records of a batch as they lie one behind the other before compression: an encoded {@code mq.Records}. */
 final class RecordsRegion {
@@ -14,21 +12,6 @@ final class RecordsRegion {
     static final int RECORD_TAG = 0x0A;
 
     private RecordsRegion() {}
-
-    /**
-     * Each record's bytes.
-     *
-     * @throws InvalidBatchException where the region is not that of so many records
-     */
-    static List<ByteBuffer> split(ByteBuffer region, int count) {
-        List<ByteBuffer> records = new ArrayList<>(Math.min(count, region.remaining() / RECORD_BYTES_MIN));
-        while (region.hasRemaining()) {
-            requireTag(region);
-            records.add(RecordCodec.lengthDelimited(region));
-        }
-        requireCount(count, records.size());
-        return records;
-    }
 
     /**
      * @throws InvalidBatchException where the region is not that of so many records of at most so many bytes, or holds one
@@ -56,13 +39,13 @@ final class RecordsRegion {
 
     private static void requireReadable(ByteBuffer record, int number) {
         try {
-            RecordCodec.requireReadable(record);
+            RecordCodec.requirePublishable(record);
         } catch (InvalidBatchException e) {
             throw new InvalidBatchException("records: record %d: %s".formatted(number, e.getMessage()));
         }
     }
 
-    private static void requireTag(ByteBuffer region) {
+    static void requireTag(ByteBuffer region) {
         byte tag = region.get();
         if (tag != RECORD_TAG) {
             throw new InvalidBatchException(
@@ -70,7 +53,7 @@ final class RecordsRegion {
         }
     }
 
-    private static void requireCount(int expected, int found) {
+    static void requireCount(int expected, int found) {
         if (found != expected) {
             throw new InvalidBatchException("count: expected %d, found %d records".formatted(expected, found));
         }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a producer may get wrong in an uncompressed batch. */
@@ -78,6 +80,17 @@ class SoundBatchTest {
 
     private RecordBatch with(int count, Compression compression, int size) {
         return RecordBatch.around(copy().array(), count, compression, size);
+    }
+
+    @Test
+    void recordWithMoreHeadersThanCanBeDecodedIsRefused() {
+        Record record = new Record(
+                Optional.empty(),
+                Records.bytes(""),
+                Collections.nCopies(RecordCodec.HEADERS_MAX + 1, new Record.Header("", "")));
+
+        assertThatThrownBy(() -> RecordBatch.of(List.of(record)).requireSound(1 << 20, 1 << 20))
+                .hasMessage("records: record 0: it has 100001 headers, at most 100000 are allowed");
     }
 
     private static void assertRefused(RecordBatch wrong, String what) {

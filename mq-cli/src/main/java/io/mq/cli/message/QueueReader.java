@@ -34,6 +34,7 @@ public final class QueueReader {
     private final String group;
     private final Sink sink;
     private final Shell shell;
+    private final DrainWatch drain;
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
@@ -46,6 +47,7 @@ public final class QueueReader {
         this.group = reading.group().orElseThrow();
         this.sink = sink;
         this.shell = shell;
+        this.drain = new DrainWatch(reading.topic(), shell::note);
     }
 
     /** @return how many messages were acknowledged */
@@ -92,11 +94,9 @@ public final class QueueReader {
         }
     }
 
-    /** Parked messages, and those behind them, wait for a person and not for a worker. */
     private boolean isDrained(RestClient rest) {
-        return rest.get(Route.of("groups", group)).objects("topics").stream()
-                .filter(queue -> queue.text("topic").equals(reading.topic()))
-                .anyMatch(queue -> queue.number("ready") + queue.number("leased") + queue.number("delayed") == 0);
+        Duration idle = running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - busyNanos);
+        return drain.isDrained(rest.get(Route.of("groups", group)), idle);
     }
 
     private void onMessage(LeasedMessage message) {

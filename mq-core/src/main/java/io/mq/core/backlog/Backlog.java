@@ -39,7 +39,7 @@ public final class Backlog {
     /** The number of the page that has all but the slots. */
     private static final long HEAD = -1;
 
-    private static final int EMPTY_HEAP_BYTES = 800;
+    private static final int EMPTY_HEAP_BYTES = 1100;
     private static final List<Status> UNSETTLED =
             Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
 
@@ -59,7 +59,8 @@ public final class Backlog {
      * @param heldMax of the first message that is ready, as in {@link Granted}
      * @param isDue whether time may have something to change
      */
-    public record Outlook(long next, int ready, int blocked, int open, int allowance, int heldMax, boolean isDue) {
+    public record Outlook(
+            long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
         public boolean isBraked() {
             return allowance < Integer.MAX_VALUE;
         }
@@ -102,10 +103,10 @@ public final class Backlog {
             if (arrival.offset() >= next) {
                 passTo(arrival.offset(), DeliveryState.FILTERED);
                 Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
-                slot.notes = arrival.ttlMillis() == 0
+                Notes notes = arrival.ttlMillis() == 0
                         ? Notes.NONE
                         : Notes.expiring(arrival.appendedAt() + arrival.ttlMillis());
-                order.add(slot);
+                order.add(slot, notes);
             }
         }
         passTo(admission.to(), DeliveryState.FILTERED);
@@ -153,7 +154,7 @@ public final class Backlog {
     }
 
     private static boolean isOriginal(Slot slot, Source source) {
-        return slot.notes.original().equals(Optional.of(source.content()));
+        return slot.notes().original().equals(Optional.of(source.content()));
     }
 
     /** @param baseOffset where the command's batch was appended */
@@ -166,14 +167,17 @@ public final class Backlog {
             }
             Slot slot = slots.find(source.offset());
             if (isOriginal(slot, source)) {
-                slots.note(slot, slot.notes.originalAt(copy));
+                slots.note(slot, slot.notes().originalAt(copy));
                 continue;
             }
             slot.bytes = source.bytes();
             switch (command.purpose()) {
-                case BURY -> slots.change(slot, Status.BURIED, slot.time, slot.notes.buried(copy));
-                case EDIT -> slots.note(slot, slot.notes.edited(source.content(), copy));
-                case KEEP -> slots.note(slot, slot.notes.contentAt(copy));
+                case BURY -> {
+                    slots.change(slot, Status.BURIED, slot.time);
+                    slots.note(slot, slot.notes().buried(copy));
+                }
+                case EDIT -> slots.note(slot, slot.notes().edited(source.content(), copy));
+                case KEEP -> slots.note(slot, slot.notes().contentAt(copy));
             }
         }
     }
@@ -217,7 +221,7 @@ public final class Backlog {
             if (content.isBefore(log, start) && needsRecord(slot)) {
                 needs.accept(new Need(slot, content));
             }
-            slot.notes
+            slot.notes()
                     .original()
                     .filter(original -> original.isBefore(log, start))
                     .ifPresent(original -> needs.accept(new Need(slot, original)));
@@ -227,13 +231,13 @@ public final class Backlog {
     /** A dead message lasts as long as its letter, edited or not. */
     private boolean goesWith(Slot slot, PartitionId log, long start) {
         return slot.status == Status.BURIED
-                ? slot.notes.deadLetter().orElseThrow().isBefore(log, start)
+                ? slot.notes().deadLetter().orElseThrow().isBefore(log, start)
                 : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
     }
 
     /** Retention takes what nobody has touched, as it does from log groups, and dead letters when their time is over. */
     private boolean needsRecord(Slot slot) {
-        return slot.notes.copy().isPresent()
+        return slot.notes().copy().isPresent()
                 || switch (slot.status) {
                     case READY -> slot.attempts > 0;
                     case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
@@ -258,11 +262,11 @@ public final class Backlog {
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
         slots.all()
-                .filter(slot -> slot.notes
+                .filter(slot -> slot.notes()
                         .deadLetter()
                         .filter(letter -> letter.log().equals(log))
                         .isPresent())
-                .forEach(slot -> slots.note(slot, slot.notes.withoutDeadLetters(log)));
+                .forEach(slot -> slots.note(slot, slot.notes().withoutDeadLetters(log)));
     }
 
     // --- views ---
@@ -289,6 +293,7 @@ public final class Backlog {
         return new Outlook(
                 next,
                 slots.count(Status.READY),
+                slots.count(Status.LEASED),
                 slots.count(Status.BLOCKED),
                 open,
                 brake.allowance(retries, now),
@@ -341,7 +346,7 @@ public final class Backlog {
                 Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
                 slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
                 content,
-                slot.notes);
+                slot.notes());
     }
 
     /** How a message below {@link #next} that has no slot has left the queue; empty where that is forgotten. */
@@ -371,9 +376,9 @@ public final class Backlog {
         return job.remainingWith(offsets);
     }
 
-    /** An estimate. */
-    public synchronized long heapBytes() {
-        return EMPTY_HEAP_BYTES + slots.heapBytes() + order.heapBytes() + history.heapBytes();
+    public synchronized Footprint footprint() {
+        return slots.footprint()
+                .plus(Footprint.of(EMPTY_HEAP_BYTES + order.heapBytes() + history.heapBytes() + brake.heapBytes()));
     }
 
     /** Has several views answer of one moment. */

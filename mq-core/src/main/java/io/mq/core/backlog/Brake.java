@@ -8,7 +8,8 @@ import java.util.Map;
 
 /** Keeps a broken consumer from emptying a partition into its dead letters. While it is on, single messages try whether work succeeds again. */
 final class Brake {
-    private static final int KEYS = 100;
+    static final int KEYS = 100;
+    static final int KEY_HEAP_BYTES = 72;
     private static final long TRIAL_MILLIS = 10_000;
 
     /** Fewer failed keys are bad messages sooner than a broken consumer, unless the group's percentage is lower still. */
@@ -100,6 +101,10 @@ final class Brake {
 
     private void forget(long key) {
         failures -= Boolean.TRUE.equals(recent.remove(key)) ? 1 : 0;
+    }
+
+    int heapBytes() {
+        return recent.size() * KEY_HEAP_BYTES;
     }
 
     void pack(Packer out) {

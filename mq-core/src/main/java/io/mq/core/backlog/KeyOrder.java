@@ -1,7 +1,6 @@
 package io.mq.core.backlog;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,18 +9,21 @@ import java.util.stream.Stream;
  * other is leased. Dead slots have left their key.
  */
 final class KeyOrder {
-    private static final int KEY_HEAP_BYTES = 88;
-    private static final int MEMBER_HEAP_BYTES = 240;
+    static final int KEY_HEAP_BYTES = 96;
+    private static final int MEMBER_HEAP_BYTES = 80;
 
     private final Slots slots;
-    private final Map<Long, Line> byKey = new HashMap<>();
-    private final Map<Long, Integer> heldByMember = new HashMap<>();
+    private final ShrinkingMap<Long, Line> byKey = new ShrinkingMap<>();
+    private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
 
     /** The slots of one key, linked by ascending offset. */
     private static final class Line {
         Slot first;
         Slot last;
         int leased;
+
+        /** Where the last change was, so that a redrive does not walk the line for each message; may be null. */
+        Slot recent;
     }
 
     /** @param slots may have some already, from a checkpoint */
@@ -33,15 +35,15 @@ final class KeyOrder {
         });
     }
 
-    void add(Slot slot) {
-        slots.add(slot);
+    void add(Slot slot, Notes notes) {
+        slots.add(slot, notes);
         link(slot);
         queueUp(slot);
     }
 
     void lease(Slot slot, Slot.Hold hold, long until) {
-        slot.hold = hold;
-        slots.change(slot, Status.LEASED, until, slot.notes);
+        slots.hold(slot, hold);
+        slots.change(slot, Status.LEASED, until);
         countLease(slot, 1);
     }
 
@@ -61,7 +63,7 @@ final class KeyOrder {
         } else if (slot.status.isDead()) {
             link(slot);
         }
-        slots.change(slot, status, time, slot.notes);
+        slots.change(slot, status, time);
         unblock(slot.key);
     }
 
@@ -79,8 +81,8 @@ final class KeyOrder {
         for (Slot later = failed.nextOfKey; later != null && line.leased > 0; later = later.nextOfKey) {
             if (later.status == Status.LEASED) {
                 countLease(later, -1);
-                later.hold = null;
-                slots.change(later, Status.BLOCKED, 0, later.notes);
+                slots.hold(later, null);
+                slots.change(later, Status.BLOCKED, 0);
             }
         }
     }
@@ -88,7 +90,7 @@ final class KeyOrder {
     private void unblock(long key) {
         Line line = byKey.get(key);
         if (line != null && line.leased == 0 && line.first.status == Status.BLOCKED) {
-            slots.change(line.first, Status.READY, 0, line.first.notes);
+            slots.change(line.first, Status.READY, 0);
         }
     }
 
@@ -96,7 +98,13 @@ final class KeyOrder {
         if (slot.status != Status.LEASED) {
             return;
         }
-        heldByMember.merge(slot.hold.lease().memberId(), sign, (held, more) -> held + more == 0 ? null : held + more);
+        long member = slot.hold.lease().memberId();
+        int held = heldBy(member) + sign;
+        if (held == 0) {
+            heldByMember.remove(member);
+        } else {
+            heldByMember.put(member, held);
+        }
         if (slot.key != Slot.NO_KEY) {
             byKey.get(slot.key).leased += sign;
         }
@@ -106,13 +114,17 @@ final class KeyOrder {
         if (slot.key == Slot.NO_KEY) {
             return;
         }
-        Line line = byKey.computeIfAbsent(slot.key, key -> new Line());
+        Line line = byKey.get(slot.key);
+        if (line == null) {
+            line = new Line();
+            byKey.put(slot.key, line);
+        }
         Slot before = before(line, slot);
         Slot after = before == null ? line.first : before.nextOfKey;
         connect(line, before, slot);
         connect(line, slot, after);
         if (after != null && after.status == Status.READY) {
-            slots.change(after, Status.BLOCKED, 0, after.notes);
+            slots.change(after, Status.BLOCKED, 0);
         }
     }
 
@@ -130,6 +142,7 @@ final class KeyOrder {
 
     /** Null stands for either end of the line. */
     private static void connect(Line line, Slot before, Slot after) {
+        line.recent = before;
         if (before == null) {
             line.first = after;
         } else {
@@ -144,8 +157,10 @@ final class KeyOrder {
         if (line.last == null || line.last.offset < slot.offset) {
             return line.last;
         }
-        Slot before = null;
-        for (Slot each = line.first; each.offset < slot.offset; each = each.nextOfKey) {
+        Slot before = line.recent != null && line.recent.offset < slot.offset ? line.recent : null;
+        for (Slot each = before == null ? line.first : before.nextOfKey;
+                each.offset < slot.offset;
+                each = each.nextOfKey) {
             before = each;
         }
         return before;
@@ -167,7 +182,7 @@ final class KeyOrder {
     }
 
     int heldBy(long memberId) {
-        return heldByMember.getOrDefault(memberId, 0);
+        return Objects.requireNonNullElse(heldByMember.get(memberId), 0);
     }
 
     long heapBytes() {

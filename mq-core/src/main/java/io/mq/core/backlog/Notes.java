@@ -25,6 +25,9 @@ public record Notes(
         boolean isEdited,
         Optional<Place> original,
         boolean isSelected) {
+    /** With a few places and without the text of its reason. */
+    static final int HEAP_BYTES = 200;
+
     static final Notes NONE = expiring(Expiry.NEVER);
 
     static Notes expiring(long at) {
@@ -81,7 +84,7 @@ public record Notes(
     }
 
     int heapBytes() {
-        return isEmpty() ? 0 : 160 + 2 * reason.length();
+        return HEAP_BYTES + 2 * reason.length();
     }
 
     void pack(Packer out) {

@@ -5,10 +5,8 @@ import io.mq.core.command.RedriveCommand;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,7 +18,13 @@ final class RedriveJob {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Slots slots;
-    private final NavigableSet<Long> selected = new TreeSet<>();
+
+    /** How many slots {@linkplain Slot#isSelected are selected}. A set of their offsets would take as much heap as they do. */
+    private int selected;
+
+    /** No slot below this offset is selected. */
+    private long floor;
+
     private State state = State.NONE;
     private long redriven;
 
@@ -32,7 +36,7 @@ final class RedriveJob {
 
     RedriveJob(Slots slots) {
         this.slots = slots;
-        slots.all().filter(slot -> slot.notes.isSelected()).forEach(slot -> selected.add(slot.offset));
+        this.selected = (int) slots.all().filter(Slot::isSelected).count();
     }
 
     void steer(RedriveCommand command) {
@@ -47,27 +51,26 @@ final class RedriveJob {
             case RESUME -> turn(State.RUNNING);
             case CANCEL -> {
                 turn(State.CANCELLED);
-                List.copyOf(selected).forEach(offset -> drop(slots.find(offset)));
+                slots.from(floor).forEach(this::drop);
             }
         }
     }
 
     private void turn(State next) {
-        state = selected.isEmpty() ? state : next;
+        state = selected == 0 ? state : next;
     }
 
     private void select(RedriveCommand command) {
         Stream<Slot> named = command.offsets()
                 .map(offsets -> offsets.stream().map(slots::find).filter(Objects::nonNull))
                 .orElseGet(slots::all);
-        named.filter(slot -> slot.status.isSetAside()).forEach(slot -> {
-            selected.add(slot.offset);
-            slots.note(slot, slot.notes.selected(true));
+        named.filter(slot -> slot.status.isSetAside() && !slot.isSelected()).forEach(slot -> {
+            floor = selected++ == 0 ? slot.offset : Math.min(floor, slot.offset);
+            slots.note(slot, slot.notes().selected(true));
         });
-        state = selected.isEmpty() ? State.FINISHED : State.RUNNING;
-        long jobNanos =
-                TimeUnit.SECONDS.toNanos(Math.max(command.jobMessages(), selected.size())) / command.perSecond();
-        intervalNanos = Math.max(1, jobNanos / Math.max(1, selected.size()));
+        state = selected == 0 ? State.FINISHED : State.RUNNING;
+        long jobNanos = TimeUnit.SECONDS.toNanos(Math.max(command.jobMessages(), selected)) / command.perSecond();
+        intervalNanos = Math.max(1, jobNanos / Math.max(1, selected));
     }
 
     /** Steps of the golden ratio spread any number of partitions over an interval, so that their messages do not all come at once. */
@@ -83,22 +86,22 @@ final class RedriveJob {
                     .mapToInt(slots::count)
                     .sum();
         }
-        return selected.size()
+        return selected
                 + (int) offsets.get().stream()
                         .distinct()
                         .map(slots::find)
-                        .filter(slot -> slot != null && slot.status.isSetAside() && !slot.notes.isSelected())
+                        .filter(slot -> slot != null && slot.status.isSetAside() && !slot.isSelected())
                         .count();
     }
 
     /** Has the job leave a slot alone. */
     void drop(Slot slot) {
-        if (!slot.notes.isSelected()) {
+        if (!slot.isSelected()) {
             return;
         }
-        selected.remove(slot.offset);
-        slots.note(slot, slot.notes.selected(false));
-        if (selected.isEmpty() && state != State.CANCELLED) {
+        selected--;
+        slots.note(slot, slot.notes().selected(false));
+        if (selected == 0 && state != State.CANCELLED) {
             state = State.FINISHED;
         }
     }
@@ -118,14 +121,18 @@ final class RedriveJob {
         if (allowance <= 0) {
             return List.of();
         }
-        List<Slot> taken = selected.stream().limit(allowance).map(slots::find).toList();
+        List<Slot> taken = slots.from(floor)
+                .filter(Slot::isSelected)
+                .limit(Math.min(allowance, selected))
+                .toList();
+        floor = taken.isEmpty() ? floor : taken.get(taken.size() - 1).offset;
         usedUntilNanos = now * NANOS_PER_MILLI - unusedNanos(now) % intervalNanos;
         redriven += taken.size();
         return taken;
     }
 
     RedriveProgress progress() {
-        return new RedriveProgress(state, redriven, selected.size());
+        return new RedriveProgress(state, redriven, selected);
     }
 
     void pack(Packer out) {

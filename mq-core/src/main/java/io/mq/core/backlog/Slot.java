@@ -10,7 +10,7 @@ import io.mq.core.message.Unpacker;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A message that its queue is not done with. Status, time and notes are changed through {@link Slots}, which counts them. */
+/** A message that its queue is not done with. Status, time, hold and notes are changed through {@link Slots}, which counts them. */
 final class Slot {
     static final long NO_KEY = 0;
 
@@ -18,7 +18,11 @@ final class Slot {
     static final int HEAP_BYTES = 76;
 
     /** @param company how many messages its member held once it had got these */
-    record Hold(Lease lease, int company) {}
+    record Hold(Lease lease, int company) {
+        int heapBytes() {
+            return 104 + lease.consumerId().length();
+        }
+    }
 
     final long offset;
     final long key;
@@ -36,7 +40,8 @@ final class Slot {
     /** Under which it is leased, or was until the lease expired; null otherwise. */
     Hold hold;
 
-    Notes notes = Notes.NONE;
+    /** Null for none. */
+    CompactNotes compactNotes;
 
     /** Null for the last of its key. */
     Slot nextOfKey;
@@ -48,18 +53,31 @@ final class Slot {
         this.bytes = bytes;
     }
 
+    Notes notes() {
+        return compactNotes == null ? Notes.NONE : compactNotes.expand();
+    }
+
+    long expiresAt() {
+        return compactNotes == null ? Expiry.NEVER : compactNotes.expiresAt();
+    }
+
+    boolean isSelected() {
+        return compactNotes != null && compactNotes.common.isSelected();
+    }
+
     /** When time alone changes it. */
     long dueAt() {
         return switch (status) {
             case LEASED -> time;
-            case DELAYED -> Math.min(time, notes.expiresAt());
-            case READY, BLOCKED -> notes.expiresAt();
+            case DELAYED -> Math.min(time, expiresAt());
+            case READY, BLOCKED -> expiresAt();
             case PARKED, UNBURIED, BURIED -> Expiry.NEVER;
         };
     }
 
     /** Where its record is. */
     Place content(PartitionId partition) {
+        Notes notes = notes();
         return notes.copy()
                 .or(() -> notes.deadLetter().filter(letter -> status == Status.BURIED))
                 .orElseGet(() -> new Place(partition, offset));
@@ -94,20 +112,22 @@ final class Slot {
                 out.add(own.company);
             });
         }
-        out.addOptional(Optional.of(notes).filter(own -> !own.isEmpty()), own -> own.pack(out));
+        out.addOptional(Optional.ofNullable(compactNotes), own -> own.expand().pack(out));
     }
 
-    static Slot unpack(Unpacker in, Slot before) {
+    /** Reads a slot and adds it to its queue's. */
+    static Slot unpack(Unpacker in, Slot before, Slots slots) {
         Slot slot =
                 new Slot(before.offset + in.nextLong(), in.nextLong(), before.appendedAt + in.nextLong(), in.nextInt());
         slot.attempts = in.nextInt();
         slot.status = in.nextOf(Status.values());
         slot.time = before.time + in.nextLong();
-        slot.hold = in.nextFlag()
+        Hold hold = in.nextFlag()
                 ? before.hold
                 : in.nextOptional(() -> new Hold(Lease.unpack(in), in.nextInt()))
                         .orElse(null);
-        slot.notes = in.nextOptional(() -> Notes.unpack(in)).orElse(Notes.NONE);
+        slots.add(slot, in.nextOptional(() -> Notes.unpack(in)).orElse(Notes.NONE));
+        slots.hold(slot, hold);
         return slot;
     }
 }

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
 final class Slots {
     private static final int PAGE_OFFSETS = 1024;
     private static final int PAGE_HEAP_BYTES = 220;
+
+    /** Of a slot in a checkpoint's page, and again of its notes without their reason. */
+    private static final int PACKED_BYTES = 24;
+
     private static final int STATUSES = Status.values().length;
     private static final Slot BEFORE_FIRST = new Slot(0, Slot.NO_KEY, 0, 0);
 
@@ -39,7 +43,13 @@ final class Slots {
     /** The page that was used last, which is mostly the next one, too; may be null. */
     private Page recent;
 
-    private long slotBytes;
+    private final SharedValues<Slot.Hold> holds = new SharedValues<>(Slot.Hold::heapBytes);
+    private final SharedValues<Notes> notesWithReason = new SharedValues<>(Notes::heapBytes);
+    private final SharedValues<Notes> otherNotes = new SharedValues<>(Notes::heapBytes);
+    private int size;
+    private int withNotes;
+    private long notesBytes;
+    private int deadWithKey;
     private long reasonChars;
 
     private static final class Page {
@@ -84,7 +94,9 @@ final class Slots {
         }
     }
 
-    void add(Slot slot) {
+    void add(Slot slot, Notes notes) {
+        size++;
+        replaceNotes(slot, notes);
         Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, Page::new);
         page.slots.add(page.indexOf(slot.offset), slot);
         enter(page, slot);
@@ -94,23 +106,59 @@ final class Slots {
         Page page = pageOf(slot.offset);
         page.slots.remove(page.indexOf(slot.offset));
         count(page, slot, -1);
+        size--;
+        replaceNotes(slot, Notes.NONE);
+        hold(slot, null);
         if (page.slots.isEmpty()) {
             pages.remove(page.number);
             recent = null;
         }
     }
 
-    void change(Slot slot, Status status, long time, Notes notes) {
+    void change(Slot slot, Status status, long time) {
         Page page = pageOf(slot.offset);
         count(page, slot, -1);
         slot.status = status;
         slot.time = time;
-        slot.notes = notes.isEmpty() ? Notes.NONE : notes;
         enter(page, slot);
     }
 
     void note(Slot slot, Notes notes) {
-        change(slot, slot.status, slot.time, notes);
+        replaceNotes(slot, notes);
+        change(slot, slot.status, slot.time);
+    }
+
+    private void replaceNotes(Slot slot, Notes notes) {
+        CompactNotes before = slot.compactNotes;
+        slot.compactNotes = null;
+        if (!notes.isEmpty()) {
+            slot.compactNotes = CompactNotes.of(notes, sharedOf(notes)::acquire);
+            withNotes++;
+            notesBytes += slot.compactNotes.heapBytes();
+            reasonChars += notes.reason().length();
+        }
+        if (before != null) {
+            sharedOf(before.common).release(before.common);
+            withNotes--;
+            notesBytes -= before.heapBytes();
+            reasonChars -= before.common.reason().length();
+        }
+    }
+
+    private SharedValues<Notes> sharedOf(Notes notes) {
+        return notes.reason().isEmpty() ? otherNotes : notesWithReason;
+    }
+
+    /**
+     * Only together with another change of the slot, which has its page written.
+     *
+     * @param hold null for none
+     */
+    void hold(Slot slot, Slot.Hold hold) {
+        if (slot.hold != null) {
+            holds.release(slot.hold);
+        }
+        slot.hold = hold == null ? null : holds.acquire(hold);
     }
 
     private void enter(Page page, Slot slot) {
@@ -123,8 +171,9 @@ final class Slots {
     private void count(Page page, Slot slot, int sign) {
         page.counts[slot.status.ordinal()] += sign;
         counts[slot.status.ordinal()] += sign;
-        slotBytes += (long) sign * (Slot.HEAP_BYTES + slot.notes.heapBytes());
-        reasonChars += (long) sign * slot.notes.reason().length();
+        if (slot.key != Slot.NO_KEY && slot.status.isDead()) {
+            deadWithKey += sign;
+        }
         if (!page.isChanged) {
             page.isChanged = true;
             changed.add(page.number);
@@ -179,6 +228,12 @@ final class Slots {
         return Stream.iterate(next(status, offset), Objects::nonNull, slot -> next(status, slot.offset + 1));
     }
 
+    /** Those of any status at or after an offset. */
+    Stream<Slot> from(long offset) {
+        return pages.tailMap(offset / PAGE_OFFSETS).values().stream()
+                .flatMap(page -> page.slots.subList(page.indexOf(offset), page.slots.size()).stream());
+    }
+
     Stream<Slot> all() {
         return pages.values().stream().flatMap(page -> page.slots.stream());
     }
@@ -211,8 +266,24 @@ final class Slots {
         return counts[status.ordinal()];
     }
 
-    long heapBytes() {
-        return slotBytes + (long) pages.size() * PAGE_HEAP_BYTES;
+    /** Each slot may get notes, have the brake remember its key, and, if it is dead, have its key open again. */
+    Footprint footprint() {
+        long used = (long) size * Slot.HEAP_BYTES
+                + notesBytes
+                + (long) pages.size() * PAGE_HEAP_BYTES
+                + holds.heapBytes()
+                + notesWithReason.heapBytes()
+                + otherNotes.heapBytes();
+        long growth = (long) (size - withNotes) * CompactNotes.HEAP_BYTES
+                + (long) Math.min(size, Brake.KEYS) * Brake.KEY_HEAP_BYTES
+                + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
+        // A page repeats a shared reason for each slot.
+        long packedReasons = 2 * reasonChars;
+        return new Footprint(
+                used,
+                used + growth,
+                notesWithReason.heapBytes() + packedReasons,
+                (long) (size + withNotes) * PACKED_BYTES + packedReasons);
     }
 
     long reasonChars() {
@@ -243,8 +314,7 @@ final class Slots {
         Unpacker in = new Unpacker(page.duplicate());
         Slot slot = BEFORE_FIRST;
         for (int rest = in.nextInt(); rest > 0; rest--) {
-            slot = Slot.unpack(in, slot);
-            add(slot);
+            slot = Slot.unpack(in, slot, this);
         }
         pageOf(slot.offset).isChanged = false;
         changed.clear();

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** What leases, verdicts and time do to the messages of a queue. */
 final class Transitions {
-    /** Consumers' reasons are dropped while a queue has so many characters of them: nothing else bounds their heap. */
+    /** Reasons are dropped while a queue has so many characters of them. Whoever proposes bounds those of all queues. */
     private static final int REASON_CHARS_MAX = 1 << 20;
 
     private final Slots slots;
@@ -63,10 +63,10 @@ final class Transitions {
     }
 
     private void timeOut(Slot slot, long now, RetryPolicy retries) {
-        if (slot.status != Status.LEASED && slot.notes.expiresAt() <= now) {
+        if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
             end(slot, DeliveryState.EXPIRED);
         } else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) {
-            giveUp(slot, Cause.LEASE_EXPIRED, slot.notes.reason(), now, retries);
+            giveUp(slot, Cause.LEASE_EXPIRED, slot.notes().reason(), now, retries);
         } else {
             order.queueUp(slot);
         }
@@ -112,14 +112,13 @@ final class Transitions {
                         now
                                 + verdict.delay()
                                         .map(Duration::toMillis)
-                                        .orElse(slot.hold.lease().millis()),
-                        slot.notes);
+                                        .orElse(slot.hold.lease().millis()));
                 yield DeliveryState.LEASED;
             }
             case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), verdict.reason());
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
-            case FREE -> slot.notes.cause().isPresent() ? revive(slot) : release(slot);
+            case FREE -> slot.notes().cause().isPresent() ? revive(slot) : release(slot);
             case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
@@ -143,17 +142,17 @@ final class Transitions {
 
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
-        slot.hold = null;
+        slots.hold(slot, null);
         // Retries leave room for the reasons of dead letters, which matter more.
         boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
-        slots.note(slot, slot.notes.failed(cause, hasRoom ? reason : ""));
+        slots.note(slot, slot.notes().failed(cause, hasRoom ? reason : ""));
         return status.shown();
     }
 
     private DeliveryState release(Slot slot) {
         job.drop(slot);
         order.queueUp(slot);
-        slot.hold = null;
+        slots.hold(slot, null);
         return slot.status.shown();
     }
 
@@ -161,7 +160,7 @@ final class Transitions {
     DeliveryState revive(Slot slot) {
         release(slot);
         slot.attempts = 0;
-        slots.note(slot, slot.notes.revived());
+        slots.note(slot, slot.notes().revived());
         return slot.status.shown();
     }
 

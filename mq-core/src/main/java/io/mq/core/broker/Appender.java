@@ -12,6 +12,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.StateMemory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,6 +28,7 @@ import java.util.function.LongSupplier;
 final class Appender {
 
     private final Shards shards;
+    private final StateMemory queueMemory;
     private final BatchSealer sealer;
     private final Durability strongest;
     private final DiskSpace diskSpace;
@@ -38,6 +40,7 @@ final class Appender {
     /** @param strongest what each acknowledgement of a journal promises */
     Appender(
             Shards shards,
+            StateMemory queueMemory,
             BatchSealer sealer,
             Durability strongest,
             DiskSpace diskSpace,
@@ -46,6 +49,7 @@ final class Appender {
             InstantSource clock,
             LongSupplier nanoClock) {
         this.shards = shards;
+        this.queueMemory = queueMemory;
         this.sealer = sealer;
         this.strongest = strongest;
         this.diskSpace = diskSpace;
@@ -76,6 +80,9 @@ final class Appender {
         int count = batch.count();
         int size = batch.sizeInBytes();
         Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
+        if (!delay.isZero()) {
+            queueMemory.requireRoomToSchedule();
+        }
         PartitionId log = delay.isZero() ? partition : partition.side(Lane.of(delay));
         RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
         Journal journal = shards.of(topic, partition.partition()).journal();

@@ -17,6 +17,7 @@ import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
 import io.mq.core.queue.Queues;
+import io.mq.core.queue.StateMemory;
 import io.mq.core.seal.Keyring;
 import io.mq.core.search.Searches;
 import io.mq.core.state.StateListener;
@@ -182,7 +183,8 @@ final class BrokerAssembly {
                 platform.nanoClock(),
                 new CountingListener(figures, platform.listener()),
                 damage::found,
-                new SliceOpener(id -> keyring.cipher(state.requireKey(id))));
+                new SliceOpener(id -> keyring.cipher(state.requireKey(id))),
+                memory.account(Share.BATCH_CACHE));
     }
 
     private Broker assemble(
@@ -215,8 +217,10 @@ final class BrokerAssembly {
                 platform.nanoClock());
         Topics topics =
                 new Topics(shards, spread, seals, levels, config.limits(), config.segmentBytes(), platform.clock());
+        StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
         Appender appender = new Appender(
                 shards,
+                queueMemory,
                 sealer,
                 seat.isPresent() ? Durability.REPLICATED : Durability.FSYNCED,
                 diskSpace,
@@ -232,7 +236,8 @@ final class BrokerAssembly {
                 shards.state(),
                 delivery,
                 config.delivery(),
-                memory.account(Share.QUEUE_STATE).limit(),
+                queueMemory,
+                memory.account(Share.BACKGROUND),
                 platform.random());
         topics.beforeDeletion(queues.keeper()::prepareDeletion);
         Groups groups = new Groups(

@@ -247,7 +247,7 @@ public final class Reader {
         Sieve sieve = sieve(topic);
         long bytes = 0;
         long leftOutBytes = 0;
-        LogSlice slice = log.read(cursor, Math.min(READ_BYTES, bytesMax));
+        LogSlice slice = context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax));
         while (!slice.isEmpty() && leftOutBytes < READ_BYTES) {
             for (RecordBatch batch : opened(id, log, slice).batches()) {
                 int first = (int) (cursor.nextOffset() - batch.baseOffset());
@@ -260,7 +260,7 @@ public final class Reader {
                             ? Optional.empty()
                             : message(topic, id, sieve, batch, i, records.get(i));
                     int size = records.get(i).remaining();
-                    bytes += message.isPresent() ? size : 0;
+                    bytes += message.isPresent() ? size + message.get().record().headerOverheadBytes() : 0;
                     leftOutBytes += message.isPresent() ? 0 : size;
                     if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
                         return new Step<>(
@@ -273,7 +273,7 @@ public final class Reader {
             if (messages.isEmpty()) {
                 return new Step<>(null, sieve.resumeAt(log, slice, cursor.nextOffset()));
             }
-            slice = log.read(cursor, READ_BYTES);
+            slice = context.batches().read(id, log, cursor, READ_BYTES);
         }
         // Whoever is given nothing goes on at this end, so it must not count what has come since the read.
         long end = messages.isEmpty() ? offset : log.end();

@@ -2,7 +2,6 @@ package io.mq.core.delivery;
 
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
-import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.message.PartitionId;
@@ -108,7 +107,10 @@ public final class BatchCutter {
 
     private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
         ByteBuffer record = records.get(number);
-        return RecordCodec.isRecord(record) && sieve.admits(batch, record, attempts.of(batch.baseOffset() + number));
+        // The broker cannot afford to decode so many headers, but the consumer may.
+        return RecordCodec.isRecord(record)
+                && (RecordCodec.hasTooManyHeaders(record)
+                        || sieve.admits(batch, record, attempts.of(batch.baseOffset() + number)));
     }
 
     private boolean tryKeep(RecordBatch batch) {
@@ -124,18 +126,7 @@ public final class BatchCutter {
         if (run.size() == whole.count()) {
             return whole;
         }
-        List<Record> records = run.stream().map(RecordCodec::decode).toList();
-        RecordBatch part;
-        if (whole.compression() == Compression.NONE
-                || run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN) {
-            part = RecordBatch.of(records);
-        } else {
-            BatchBuilder builder = new BatchBuilder(whole.compression());
-            records.forEach(builder::add);
-            part = builder.build();
-        }
-        part.stampAppendTime(whole.appendTimeMillis());
-        part.stamp(whole.baseOffset() + first, whole.leaderEpoch());
-        return part;
+        boolean isShort = run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN;
+        return BatchBuilder.partOf(whole, first, run, isShort ? Compression.NONE : whole.compression());
     }
 }

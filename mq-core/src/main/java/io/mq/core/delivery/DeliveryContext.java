@@ -3,6 +3,7 @@ package io.mq.core.delivery;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.memory.MemoryAccount;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
  * @param nanoClock monotonic
  * @param onReadFailed told when stored bytes could not be read or failed their check
  * @param opener of what is stored sealed
+ * @param batches reads for those who take a few messages at a time
  * @param readBuffers for what is not read beyond the call that takes it
  * @param openedBuffers the same for what was sealed: it goes from one buffer to another
  */
@@ -29,6 +31,7 @@ public record DeliveryContext(
         DeliveryListener listener,
         Consumer<IOException> onReadFailed,
         SliceOpener opener,
+        BatchCache batches,
         ReadBuffers readBuffers,
         ReadBuffers openedBuffers) {
 
@@ -39,8 +42,19 @@ public record DeliveryContext(
             LongSupplier nanoClock,
             DeliveryListener listener,
             Consumer<IOException> onReadFailed,
-            SliceOpener opener) {
-        this(executor, waiters, clock, nanoClock, listener, onReadFailed, opener, new ReadBuffers(), new ReadBuffers());
+            SliceOpener opener,
+            MemoryAccount batchCache) {
+        this(
+                executor,
+                waiters,
+                clock,
+                nanoClock,
+                listener,
+                onReadFailed,
+                opener,
+                new BatchCache(opener, batchCache),
+                new ReadBuffers(),
+                new ReadBuffers());
     }
 
     /**

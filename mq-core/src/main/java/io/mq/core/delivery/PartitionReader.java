@@ -167,7 +167,11 @@ final class PartitionReader implements Tenure {
             Sieve sieve = sieve(context);
             int bytesMax = Math.min(
                     subscriber.readBytesMax(), sieve.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
-            return send(log.read(cursor, bytesMax, buffers), sieve, subscriber, context);
+            boolean takesMessages = subscriber instanceof MessageSubscriber;
+            LogSlice slice = takesMessages || sieve.isFine()
+                    ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
+                    : log.read(cursor, bytesMax, buffers);
+            return send(slice, sieve, subscriber, context);
         } catch (OffsetOutOfRangeException e) {
             // Retention has overtaken this reader; what is gone is gone for everyone.
             cursor.moveTo(e.start());
@@ -181,7 +185,7 @@ final class PartitionReader implements Tenure {
      * Sends what is in memory, as far as the subscriber takes it; never waits for the disk.
      *
      * @return how many messages were sent or left out; empty where what comes next is not in memory, or has to be
-     *     sifted, which may take too long for the thread of a socket
+     *     sifted or split, which may take too long for the thread of a socket
      * @throws IOException where stored bytes fail their check
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
@@ -191,6 +195,9 @@ final class PartitionReader implements Tenure {
         }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
         LogSlice slice = log.readTail(cursor, subscriber.readBytesMax(), buffers);
+        if (subscriber instanceof MessageSubscriber) {
+            slice = BatchCache.smallBatchesOf(slice, subscriber.readBytesMax());
+        }
         return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, sieve, subscriber, context));
     }
 

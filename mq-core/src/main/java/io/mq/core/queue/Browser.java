@@ -1,6 +1,7 @@
 package io.mq.core.queue;
 
 import io.mq.batch.Record;
+import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.message.DeliveryState;
@@ -98,8 +99,8 @@ final class Browser {
     }
 
     private static int sizeOf(ListedMessage listed) {
-        return listed.message().record().sizeInBytes()
-                + listed.original().map(Record::sizeInBytes).orElse(0)
+        return RecordCodec.weightOf(listed.message().record())
+                + listed.original().map(RecordCodec::weightOf).orElse(0)
                 + listed.explanation().text().length();
     }
 

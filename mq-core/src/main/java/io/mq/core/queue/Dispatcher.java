@@ -30,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -180,7 +181,7 @@ final class Dispatcher {
                         fairShare(backlog.id(), outlook));
                 boolean isResting =
                         source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
-                if (!isResting && (offer.messages() > 0 || outlook.isDue())) {
+                if (!isResting && context.memory().mayLease(outlook) && (offer.messages() > 0 || outlook.isDue())) {
                     offers.add(offer);
                 }
             });
@@ -278,14 +279,15 @@ final class Dispatcher {
 
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<Want> wants, RetryPolicy retries) {
         try {
-            boolean isShort = offer.unread > 0
-                    && offer.outlook.ready()
-                            < wants.stream().mapToInt(Want::messagesMax).sum();
-            Admission admission = isShort
-                    ? context.intake().read(topic, offer.queue, offer.outlook.next(), offer.unread)
-                    : Admission.NONE;
-            return context.submit(
+            int missing = wants.stream().mapToInt(Want::messagesMax).sum() - offer.outlook.ready();
+            int wanted = context.memory().mayReadAhead()
+                    ? offer.unread
+                    : Math.min(offer.unread, Math.max(missing, StateMemory.OPEN_ASSURED));
+            Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
                     topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, wants));
+            return missing > 0 && wanted > 0
+                    ? context.intake().admit(topic, offer.queue, offer.outlook, wanted, submit)
+                    : submit.apply(Admission.NONE);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -18,10 +18,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
- * Reads on in a queue's log, for a {@link LeaseCommand} to take in. All that bounds a backlog is decided here.
+ * Reads on in a queue's log, for a {@link LeaseCommand} to take in. It stops at too many blocked messages, and where
+ * {@link StateMemory} has no room.
  *
  * <p>Safe for use by any thread; {@link #read} waits for the disk.
  */
@@ -29,31 +31,16 @@ final class Intake {
     /** What keys may hold back in one partition. */
     static final int BLOCKED_MAX = 10_000;
 
-    /** Open messages that a queue may have though others have used up the memory, as long as they have not done so by half again. */
-    private static final int OPEN_ASSURED = 100;
-
     private static final int READ_BYTES_MAX = 1 << 20;
 
     private final StateView state;
     private final StoredRecords records;
-    private final long stateBytesMax;
+    private final StateMemory memory;
 
-    /** As last measured, with a guess for what was read since. */
-    private final AtomicLong stateBytes = new AtomicLong();
-
-    Intake(StateView state, StoredRecords records, long stateBytesMax) {
+    Intake(StateView state, StoredRecords records, StateMemory memory) {
         this.state = state;
         this.records = records;
-        this.stateBytesMax = stateBytesMax;
-    }
-
-    /** To be called several times a second. */
-    void measure() {
-        stateBytes.set(state.backlogBytes());
-    }
-
-    boolean isShortOfMemory() {
-        return stateBytes.get() >= stateBytesMax;
+        this.memory = memory;
     }
 
     long unread(QueueId queue, long next) {
@@ -63,10 +50,22 @@ final class Intake {
     /** How many messages the queue may take in now. */
     int room(QueueId queue, Outlook outlook) {
         long room = Math.min(unread(queue, outlook.next()), QueueContext.MESSAGES_MAX);
-        if (outlook.blocked() >= BLOCKED_MAX || stateBytes.get() >= stateBytesMax + stateBytesMax / 2) {
-            return 0;
+        return outlook.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(room, memory.room(outlook));
+    }
+
+    /** Reads as many of so many messages as there is memory for, and holds that memory until their command is applied. */
+    <R> CompletableFuture<R> admit(
+            Topic topic, QueueId queue, Outlook outlook, int wanted, Function<Admission, CompletableFuture<R>> submit) {
+        StateMemory.Claim claim = memory.claim();
+        try {
+            int count = claim.addMessages(outlook, wanted);
+            Admission admission = read(topic, queue, outlook.next(), count);
+            claim.removeMessages(count - admission.arrivals().size());
+            return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
+        } catch (RuntimeException e) {
+            claim.close();
+            throw e;
         }
-        return (int) (isShortOfMemory() ? Math.max(0, Math.min(room, OPEN_ASSURED - outlook.open())) : room);
     }
 
     Admission read(Topic topic, QueueId queue, long from, int count) {
@@ -82,7 +81,6 @@ final class Intake {
                 arrivals.add(arrival(topic, offset, stored.get(), digest));
             }
         }
-        stateBytes.addAndGet(100L * arrivals.size());
         return new Admission(from, offset, arrivals);
     }
 

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** Why a queue hands out nothing new of a partition, and what helps, for people. */
 final class Pauses {
+    private static final String MEMORY =
+            "the queues of this node have as many unsettled and dead messages as mq.queues.state-bytes-max allows";
+
     private Pauses() {}
 
     static Optional<String> of(QueueContext context, Topic topic, Backlog backlog) {
@@ -18,26 +21,32 @@ final class Pauses {
         if (outlook.isBraked()) {
             return Optional.of(brake(topic, queue));
         }
-        if (outlook.ready() > 0
-                || context.intake().room(queue, outlook) > 0
-                || context.intake().unread(queue, outlook.next()) == 0) {
+        return why(context, backlog, outlook).map(why -> paused(topic, queue, why));
+    }
+
+    private static Optional<String> why(QueueContext context, Backlog backlog, Outlook outlook) {
+        long unread = context.intake().unread(backlog.id(), outlook.next());
+        if (outlook.ready() + unread > 0 && !context.memory().mayLease(outlook)) {
+            return Optional.of(
+                    MEMORY + "; it goes on when its %d leased messages are settled".formatted(outlook.leased()));
+        }
+        if (outlook.ready() > 0 || unread == 0) {
             return Optional.empty();
         }
-        if (outlook.blocked() < Intake.BLOCKED_MAX) {
-            return Optional.of(
-                    paused(
-                            topic,
-                            queue,
-                            "the queues of this node have too many unsettled and dead messages; settle, redrive or skip some, or raise mq.queues.state-bytes-max"));
+        if (outlook.blocked() >= Intake.BLOCKED_MAX) {
+            return Optional.of(blocked(backlog, outlook, unread));
         }
-        // Keys that are being worked on hold nothing back for long.
-        return backlog.count(Status.PARKED) + backlog.count(Status.DELAYED) == 0
-                ? Optional.empty()
-                : Optional.of(paused(
-                        topic,
-                        queue,
-                        "%d messages wait behind others of their keys; free, redrive or skip the parked and delayed ones"
-                                .formatted(outlook.blocked())));
+        return context.memory().isShort() && context.intake().room(backlog.id(), outlook) == 0
+                ? Optional.of(MEMORY + "; settle, redrive or skip some messages, or raise it")
+                : Optional.empty();
+    }
+
+    private static String blocked(Backlog backlog, Outlook outlook, long unread) {
+        String advice = backlog.count(Status.PARKED) + backlog.count(Status.DELAYED) == 0
+                ? "settle the leased messages that they wait for, or spread the messages over more keys"
+                : "free, redrive or skip the parked and delayed ones";
+        return "%d messages wait behind others of their keys, and at %d it reads no further, so the next %d wait whatever their keys; %s"
+                .formatted(outlook.blocked(), Intake.BLOCKED_MAX, unread, advice);
     }
 
     static String brake(Topic topic, QueueId queue) {

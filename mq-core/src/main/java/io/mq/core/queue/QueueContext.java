@@ -1,11 +1,14 @@
 package io.mq.core.queue;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
@@ -19,19 +22,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** What all queues of a node share. */
+/**
+ * What all queues of a node share.
+ *
+ * @param background bounds the messages that are loaded for commands, over all groups and partitions
+ */
 record QueueContext(
         QueueHost host,
         StateView state,
         DeliveryContext delivery,
         StoredRecords records,
         Intake intake,
+        StateMemory memory,
+        MemoryAccount background,
         RandomGenerator random) {
     /** Of one call, and of one command. */
     static final int MESSAGES_MAX = 1000;
 
     /** What one answer or command carries of records, unless a single one is larger. With what is said of each, it stays below 1 MiB. */
     static final int BYTES_MAX = 512 << 10;
+
+    /** Of one step's records while they are read, decoded and encoded again, unless a single one is larger. */
+    private static final int STEP_HEAP_BYTES = 3 << 20;
 
     long now() {
         return delivery.clock().millis();
@@ -42,9 +54,18 @@ record QueueContext(
         return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
     }
 
-    /** The same for what ends with a command. */
+    /** The same for what ends with a command. It waits while earlier steps, or their commands, fill the background share. */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
-        return CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, delivery::execute);
+        MemoryAccount.Reservation step = background.reserve(STEP_HEAP_BYTES);
+        return step.granted(Runnable::run)
+                .thenComposeAsync(
+                        granted -> {
+                            // Not held until the result, which may need a further step.
+                            try (step) {
+                                return work.get();
+                            }
+                        },
+                        delivery::execute);
     }
 
     CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<Verdict> verdicts) {
@@ -62,7 +83,18 @@ record QueueContext(
     }
 
     <R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) {
-        return host.submit(topic, queue.partition().partition(), command);
+        return submit(topic, queue.partition().partition(), command);
+    }
+
+    /** A command that carries messages is charged to the background share until it is applied. */
+    <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command) {
+        if (!(command instanceof CopyMessagesCommand || command instanceof UnscheduleCommand)) {
+            return host.submit(topic, partition, command);
+        }
+        int bytes = command.sizeInBytes();
+        CompletableFuture<R> submitted = host.submit(topic, partition, command);
+        background.charge(bytes);
+        return submitted.whenComplete((answer, failure) -> background.release(bytes));
     }
 
     /** The topic of a queue group, as everybody who was answered before has left them. */

@@ -55,7 +55,9 @@ public record QueueFigures(
                 topic.name(),
                 counts,
                 Duration.ofMillis(now - oldest),
-                backlogs.stream().mapToLong(Backlog::heapBytes).sum(),
+                backlogs.stream()
+                        .mapToLong(backlog -> backlog.footprint().used())
+                        .sum(),
                 backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus),
                 backlogs.stream()
                         .flatMap(backlog -> Pauses.of(context, topic, backlog).stream())

@@ -4,7 +4,6 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.Outlook;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
@@ -45,7 +44,7 @@ public final class QueueKeeper {
     /** To be called again and again, by one thread at a time: delays are as exact as that is frequent. */
     public void step() {
         StateView state = context.state();
-        context.intake().measure();
+        context.memory().measure();
         Set<QueueId> brakedNow = new HashSet<>();
         for (String group : state.queueGroups()) {
             for (Topic topic : state.topicsOf(group)) {
@@ -95,7 +94,7 @@ public final class QueueKeeper {
     }
 
     private int readAhead(QueueId queue, Outlook outlook) {
-        return context.intake().isShortOfMemory()
+        return !context.memory().mayReadAhead()
                 ? 0
                 : Math.max(
                         0,
@@ -105,8 +104,14 @@ public final class QueueKeeper {
     private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
         QueueId queue = backlog.id();
         Outlook outlook = backlog.outlook(context.now(), retries);
-        Admission admission = context.intake().read(topic, queue, outlook.next(), readAhead(queue, outlook));
-        return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
+        return context.intake()
+                .admit(
+                        topic,
+                        queue,
+                        outlook,
+                        readAhead(queue, outlook),
+                        admission -> context.submit(
+                                topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())))
                 .thenApply(none -> false);
     }
 

@@ -154,6 +154,7 @@ public final class QueueOperations {
         Item item = backlog.find(message.offset())
                 .filter(found -> found.status().isEditable())
                 .orElseThrow(notFound);
+        context.memory().requireRoomToEdit();
         return new Copier(context)
                 .edit(topic, backlog.id(), item, change)
                 .thenCompose(isEdited -> context.read(() -> backlog.find(message.offset())

@@ -6,6 +6,7 @@ import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -33,17 +34,18 @@ public final class Queues {
     private final QueueOperations operations;
     private final QueueKeeper keeper;
 
-    /** @param stateBytesMax what all backlogs may take of the heap */
+    /** @param background is charged with the messages that are loaded to be copied or to join their topic */
     public Queues(
             QueueHost host,
             StateView state,
             DeliveryContext delivery,
             DeliveryConfig config,
-            long stateBytesMax,
+            StateMemory memory,
+            MemoryAccount background,
             RandomGenerator random) {
         StoredRecords records = new StoredRecords(state, delivery);
-        this.context =
-                new QueueContext(host, state, delivery, records, new Intake(state, records, stateBytesMax), random);
+        this.context = new QueueContext(
+                host, state, delivery, records, new Intake(state, records, memory), memory, background, random);
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context);
         this.operations = new QueueOperations(context, dispatchers);
@@ -159,7 +161,7 @@ public final class Queues {
 
     /** What is wrong with the queues of this node as a whole, for its health. */
     public List<String> problems() {
-        return context.intake().isShortOfMemory()
+        return context.memory().isShort()
                 ? List.of(
                         "queue groups have as many unsettled and dead messages as mq.queues.state-bytes-max allows; settle, redrive or skip some, or raise it")
                 : List.of();

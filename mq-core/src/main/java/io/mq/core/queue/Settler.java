@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -62,7 +63,7 @@ final class Settler {
     }
 
     private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
-        return context.settle(topic, queue, bundle.verdicts)
+        return settleWithinMemory(topic, queue, bundle.verdicts)
                 .thenCompose(states -> buried(topic, queue, states))
                 .handle((states, failure) -> {
                     for (int i = 0; i < bundle.positions.size(); i++) {
@@ -72,6 +73,42 @@ final class Settler {
                     }
                     return null;
                 });
+    }
+
+    /** Drops the reasons that there is no memory for, so that a settlement itself is never refused. */
+    private CompletableFuture<List<Optional<DeliveryState>>> settleWithinMemory(
+            Topic topic, QueueId queue, List<Verdict> verdicts) {
+        if (verdicts.stream().allMatch(verdict -> verdict.reason().isEmpty())) {
+            return context.settle(topic, queue, verdicts);
+        }
+        StateMemory.Claim claim = context.memory().claim();
+        try {
+            List<Verdict> fitting = verdicts.stream()
+                    .map(each -> keepsReason(topic, queue, each, claim)
+                            ? each
+                            : new Verdict(each.offset(), each.leaseId(), each.verb(), each.delay(), ""))
+                    .toList();
+            return context.settle(topic, queue, fitting).whenComplete((states, failure) -> claim.close());
+        } catch (RuntimeException e) {
+            claim.close();
+            throw e;
+        }
+    }
+
+    private boolean keepsReason(Topic topic, QueueId queue, Verdict verdict, StateMemory.Claim claim) {
+        Verb verb = verdict.verb();
+        return !verdict.reason().isEmpty()
+                && (verb == Verb.NACK || verb == Verb.REJECT || verb == Verb.PARK)
+                && claim.tryAddReason(verdict.reason(), verb == Verb.NACK && !isLastAttempt(topic, queue, verdict));
+    }
+
+    private boolean isLastAttempt(Topic topic, QueueId queue, Verdict verdict) {
+        int attemptsMax = context.state().settings(queue.group()).retries().maxAttempts();
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.find(verdict.offset()))
+                .filter(item -> item.attempts() + 1 >= attemptsMax)
+                .isPresent();
     }
 
     /** Who is told that a message is dead finds its dead letter, as a rule. Where this fails, the partition's leader sees to it. */

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads single records wherever they are. The last stretches stay on the heap, since workers ask for the records of one batch one
- * by one, and it may have to be decrypted and decompressed as a whole.
+ * Reads single records wherever they are. The last small batches, and pieces of large ones, stay on the heap, since workers
+ * ask for their records one by one.
  *
  * <p>Safe for use by the delivery threads; waits for the disk.
  */
@@ -39,8 +39,8 @@ final class StoredRecords {
     private static final int READ_BYTES = 32 << 10;
     private static final long KEPT_BYTES_MAX = 4 << 20;
 
-    /** Of the objects that stand for one record here. */
-    private static final int RECORD_HEAP_BYTES = 64;
+    /** Of the objects that stand for one batch here. */
+    private static final int BATCH_HEAP_BYTES = 256;
 
     private final StateView state;
     private final DeliveryContext context;
@@ -55,7 +55,7 @@ final class StoredRecords {
     private final Deque<Place> oldestFirst = new ArrayDeque<>();
     private long keptBytes;
 
-    /** @param bytes of the record as it is encoded */
+    /** @param bytes as {@link RecordCodec#weightOf} counts them */
     record Stored(Record record, int bytes, long appendedAt) {}
 
     /** @param records none where nobody can read them */
@@ -109,7 +109,8 @@ final class StoredRecords {
                     : ByteBuffer.allocate(bytes.remaining())
                             .put(bytes.duplicate())
                             .flip();
-            return Optional.of(new Stored(RecordCodec.decode(own), bytes.remaining(), batch.appendedAt));
+            Record record = RecordCodec.decode(own);
+            return Optional.of(new Stored(record, bytes.remaining() + record.headerOverheadBytes(), batch.appendedAt));
         } catch (InvalidBatchException e) {
             state.topic(place.log().topicId())
                     .ifPresent(topic ->
@@ -124,7 +125,7 @@ final class StoredRecords {
                 .filter(found -> place.offset() < found.end())
                 .orElseThrow(StoredRecords::notHere);
         try {
-            LogSlice slice = log.read(new LogCursor(place.offset()), READ_BYTES);
+            LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), READ_BYTES);
             return Optional.of(
                     remember(topic, place.log(), context.opener().open(place.log(), log, slice, ByteBuffer::allocate)));
         } catch (OffsetOutOfRangeException e) {
@@ -153,7 +154,8 @@ final class StoredRecords {
             }
             // The first one answers for the buffer that they all lie in.
             long heapBytes = batch.uncompressedSize()
-                    + (batch.count() + 3L) * RECORD_HEAP_BYTES
+                    + batch.uncompressedSize() / 16
+                    + BATCH_HEAP_BYTES
                     + (batches.isEmpty() ? Math.min(READ_BYTES, slice.sizeInBytes()) : 0);
             batches.add(new Batch(
                     new Place(log, batch.baseOffset()),

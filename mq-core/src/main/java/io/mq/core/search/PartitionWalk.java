@@ -1,7 +1,7 @@
 package io.mq.core.search;
 
 import io.mq.batch.RecordBatch;
-import io.mq.core.delivery.SliceOpener;
+import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.message.PartitionId;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
@@ -21,7 +21,7 @@ final class PartitionWalk {
 
     private final PartitionId partition;
     private final SegmentLog log;
-    private final SliceOpener opener;
+    private final DeliveryContext context;
     private final boolean isBackward;
     private final int readBytes;
 
@@ -35,13 +35,13 @@ final class PartitionWalk {
     PartitionWalk(
             PartitionId partition,
             SegmentLog log,
-            SliceOpener opener,
+            DeliveryContext context,
             Direction direction,
             Range range,
             int readBytes) {
         this.partition = partition;
         this.log = log;
-        this.opener = opener;
+        this.context = context;
         this.isBackward = direction == Direction.NEWEST;
         this.readBytes = readBytes;
         this.rest = new Range(Math.max(range.from(), log.start()), Math.min(range.to(), log.end()));
@@ -101,8 +101,11 @@ final class PartitionWalk {
     }
 
     private void read() throws IOException, OffsetOutOfRangeException {
-        LogSlice slice = isBackward ? lastSlice() : log.read(new LogCursor(rest.from()), readBytes);
-        opener.open(partition, log, slice, ByteBuffer::allocate).batches().stream()
+        LogSlice slice = isBackward
+                ? lastSlice()
+                : context.batches()
+                        .read(partition, log, new LogCursor(rest.from()), readBytes, ByteBuffer::allocate, true);
+        context.opener().open(partition, log, slice, ByteBuffer::allocate).batches().stream()
                 .filter(batch -> batch.baseOffset() < rest.to())
                 .forEach(isBackward ? batches::addFirst : batches::addLast);
     }

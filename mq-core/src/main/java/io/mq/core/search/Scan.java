@@ -104,7 +104,7 @@ final class Scan {
         return new PartitionWalk(
                 id,
                 state.requireLog(topic, id),
-                context.opener(),
+                context,
                 cursor.direction(),
                 query.covers(partition) ? range : new Range(range.to(), range.to()),
                 Math.min(READ_BYTES_MAX, AHEAD_BYTES_MAX / cursor.ranges().size()));
@@ -146,7 +146,7 @@ final class Scan {
                 copy(record.payload(), Math.min(payloadBytes, query.payloadBytesMax())),
                 record.headers());
         hits.add(new Findings.Hit(place, Instant.ofEpochMilli(batch.appendTimeMillis()), kept, payloadBytes));
-        foundBytes += kept.sizeInBytes();
+        foundBytes += kept.sizeInBytes() + kept.headerOverheadBytes();
     }
 
     private static ByteBuffer copy(ByteBuffer bytes, int length) {

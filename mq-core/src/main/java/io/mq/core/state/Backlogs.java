@@ -1,6 +1,7 @@
 package io.mq.core.state;
 
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Footprint;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.LeaseCommand;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The backlog of each queue group in each partition of the shard. One begins at its group's offset, and goes with that.
@@ -37,6 +40,10 @@ public final class Backlogs implements StatePart, LogUser {
     private final GroupOffsets offsets;
     private final Supplier<StateListener> listener;
     private final Map<QueueId, Backlog> byId = new ConcurrentHashMap<>();
+
+    /** The same backlogs, because retention asks for those of each log in turn. */
+    private final Map<PartitionId, Set<Backlog>> byPartition = new ConcurrentHashMap<>();
+
     private final Set<Backlog> changed = new HashSet<>();
     private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
 
@@ -57,8 +64,8 @@ public final class Backlogs implements StatePart, LogUser {
                 }));
     }
 
-    public long heapBytes() {
-        return byId.values().stream().mapToLong(Backlog::heapBytes).sum();
+    public Footprint footprint() {
+        return byId.values().stream().map(Backlog::footprint).reduce(Footprint.NONE, Footprint::plus);
     }
 
     /** Those that may have records in a log: in their partition's own, in its side log, or among their dead letters. */
@@ -67,16 +74,22 @@ public final class Backlogs implements StatePart, LogUser {
     }
 
     private List<Backlog> using(Topic topic, PartitionId log) {
-        Optional<Topic> origin = Names.originOfDeadLetters(topic.name()).flatMap(catalog::find);
-        return byId.values().stream()
-                .filter(backlog -> {
-                    PartitionId own = backlog.id().partition();
-                    return own.equals(log.main())
-                            || origin.filter(it -> it.id() == own.topicId())
-                                    .flatMap(it -> topic.counterpart(it, own.partition()))
-                                    .equals(Optional.of(log));
-                })
+        Stream<PartitionId> origins = Names.originOfDeadLetters(topic.name()).flatMap(catalog::find).stream()
+                .flatMap(origin -> IntStream.range(0, origin.partitions())
+                        .filter(partition ->
+                                topic.counterpart(origin, partition).equals(Optional.of(log)))
+                        .mapToObj(origin::partition));
+        return Stream.concat(Stream.of(log.main()), origins)
+                .flatMap(partition -> byPartition.getOrDefault(partition, Set.of()).stream())
                 .toList();
+    }
+
+    private void add(Backlog backlog) {
+        if (byId.putIfAbsent(backlog.id(), backlog) == null) {
+            byPartition
+                    .computeIfAbsent(backlog.id().partition(), first -> ConcurrentHashMap.newKeySet())
+                    .add(backlog);
+        }
     }
 
     @Override
@@ -101,7 +114,7 @@ public final class Backlogs implements StatePart, LogUser {
                         "consumer group '%s' has received nothing of this topic, or was deleted"
                                 .formatted(queue.group()),
                         Map.of("consumer_group", queue.group())));
-        byId.putIfAbsent(queue, backlog);
+        add(backlog);
         R answer = change.apply(backlog);
         offsets.follow(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
         changed(backlog);
@@ -135,6 +148,8 @@ public final class Backlogs implements StatePart, LogUser {
     void forget(QueueId queue) {
         Backlog backlog = byId.remove(queue);
         if (backlog != null) {
+            byPartition.computeIfPresent(
+                    queue.partition(), (partition, all) -> all.remove(backlog) && all.isEmpty() ? null : all);
             changed.remove(backlog);
             backlog.pageNumbers().forEach(number -> changes.remove(keyOf(backlog, number)));
         }
@@ -173,7 +188,7 @@ public final class Backlogs implements StatePart, LogUser {
     @Override
     public void load(StateImage image) {
         PageRows.byOwner(image.rows(PAGES), key -> new QueueId(key.group(), key.partition()))
-                .forEach((queue, pages) -> byId.put(queue, Backlog.load(queue, pages)));
+                .forEach((queue, pages) -> add(Backlog.load(queue, pages)));
     }
 
     @Override
@@ -192,6 +207,7 @@ public final class Backlogs implements StatePart, LogUser {
     @Override
     public void clear() {
         byId.clear();
+        byPartition.clear();
         changed.clear();
     }
 }

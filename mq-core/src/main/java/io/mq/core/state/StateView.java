@@ -1,6 +1,7 @@
 package io.mq.core.state;
 
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Footprint;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
@@ -214,8 +215,13 @@ public final class StateView {
     }
 
     /** What all backlogs take of the heap. */
-    public long backlogBytes() {
-        return shards.stream().mapToLong(shard -> shard.backlogs().heapBytes()).sum();
+    public Footprint backlogFootprint() {
+        return shards.stream().map(shard -> shard.backlogs().footprint()).reduce(Footprint.NONE, Footprint::plus);
+    }
+
+    /** What all scheduled messages take of the heap. */
+    public long scheduledBytes() {
+        return timetables().mapToLong(Timetable::heapBytes).sum();
     }
 
     public Stream<Timetable> timetables() {

@@ -8,6 +8,7 @@ import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +28,19 @@ import java.util.TreeSet;
 public final class Timetable {
     private static final int PAGE_OFFSETS = 1024;
     private static final long ON_HEAP = -1;
+    private static final int PAGE_HEAP_BYTES = 300;
+
+    /** More than one command takes messages from, so that those left out cannot be overtaken. */
+    private static final int DUE_PAGES_MAX = 300;
 
     private final PartitionId log;
     private final NavigableMap<Long, Page> pages = new TreeMap<>();
     private final NavigableSet<Long> onHeap = new TreeSet<>();
     private final Set<Long> changed = new HashSet<>();
     private long waiting;
+
+    /** The lengths of all pages' {@link Page#dueTimes}. */
+    private long dueTimesOnHeap;
 
     /** Nothing is due before. */
     private long nextDue = Expiry.NEVER;
@@ -55,12 +63,23 @@ public final class Timetable {
         BitSet waiting = new BitSet();
         long nextDue = Expiry.NEVER;
         long storedAt = ON_HEAP;
+
+        /** Empty where they are stored, and in a full page whose messages are all due at {@link #nextDue}. */
         long[] dueTimes = {};
+
+        long[] allDueTimes() {
+            if (storedAt != ON_HEAP || dueTimes.length > 0) {
+                return dueTimes;
+            }
+            long[] same = new long[PAGE_OFFSETS];
+            Arrays.fill(same, nextDue);
+            return same;
+        }
 
         void pack(Packer out) {
             out.add(nextDue).add(storedAt);
             packNumbers(out, waiting.toLongArray());
-            packNumbers(out, dueTimes);
+            packNumbers(out, allDueTimes());
         }
     }
 
@@ -76,7 +95,10 @@ public final class Timetable {
             page.nextDue = in.nextLong();
             page.storedAt = in.nextLong();
             page.waiting = BitSet.valueOf(unpackNumbers(in));
-            page.dueTimes = unpackNumbers(in);
+            long[] dueTimes = unpackNumbers(in);
+            if (!Arrays.equals(dueTimes, page.allDueTimes())) {
+                setDueTimes(page, dueTimes);
+            }
             pages.put(number, page);
             waiting += page.waiting.cardinality();
             nextDue = Math.min(nextDue, page.nextDue);
@@ -109,10 +131,12 @@ public final class Timetable {
             int from = positionOf(offset);
             int to = (int) Math.min(PAGE_OFFSETS, from + baseOffset + count - offset);
             Page page = pages.computeIfAbsent(number, absent -> new Page());
-            if (page.dueTimes.length < to) {
-                page.dueTimes = Arrays.copyOf(page.dueTimes, Math.min(PAGE_OFFSETS, 2 * to));
+            if (to - from < PAGE_OFFSETS) {
+                if (page.dueTimes.length < to) {
+                    setDueTimes(page, Arrays.copyOf(page.dueTimes, Math.min(PAGE_OFFSETS, 2 * to)));
+                }
+                Arrays.fill(page.dueTimes, from, to, dueAt);
             }
-            Arrays.fill(page.dueTimes, from, to, dueAt);
             page.waiting.set(from, to);
             page.nextDue = Math.min(page.nextDue, dueAt);
             onHeap.add(number);
@@ -121,6 +145,11 @@ public final class Timetable {
         }
         waiting += count;
         nextDue = Math.min(nextDue, dueAt);
+    }
+
+    private void setDueTimes(Page page, long[] dueTimes) {
+        dueTimesOnHeap += dueTimes.length - page.dueTimes.length;
+        page.dueTimes = dueTimes;
     }
 
     private static int positionOf(long offset) {
@@ -140,9 +169,9 @@ public final class Timetable {
             Page page = pages.get(number);
             changed.add(number);
             if (page.waiting.isEmpty()) {
-                pages.remove(number);
+                dueTimesOnHeap -= pages.remove(number).dueTimes.length;
                 onHeap.remove(number);
-            } else if (page.storedAt == ON_HEAP) {
+            } else if (page.dueTimes.length > 0) {
                 page.nextDue = page.waiting.stream()
                         .mapToLong(position -> page.dueTimes[position])
                         .min()
@@ -155,6 +184,7 @@ public final class Timetable {
     synchronized void postpone(long number, long dueAt) {
         Page page = pages.get(number);
         if (page != null) {
+            setDueTimes(page, page.allDueTimes());
             page.nextDue = dueAt;
             changed.add(number);
         }
@@ -167,7 +197,7 @@ public final class Timetable {
     synchronized void stored(long number, long offset) {
         Page page = pages.get(number);
         page.storedAt = offset;
-        page.dueTimes = new long[0];
+        setDueTimes(page, new long[0]);
         onHeap.remove(number);
         changed.add(number);
     }
@@ -178,6 +208,11 @@ public final class Timetable {
 
     public synchronized long waiting() {
         return waiting;
+    }
+
+    /** An estimate. */
+    synchronized long heapBytes() {
+        return (long) pages.size() * PAGE_HEAP_BYTES + dueTimesOnHeap * Long.BYTES;
     }
 
     /** {@link Long#MAX_VALUE} where nothing waits. A page's due times lie behind its messages, and so stay as long as they do. */
@@ -193,11 +228,13 @@ public final class Timetable {
         return nextDue <= now || onHeap.size() > 1;
     }
 
-    /** The pages that may have something due. */
+    /** The earliest pages that may have something due. */
     public synchronized List<PageView> due(long now) {
         nextDue = pages.values().stream().mapToLong(page -> page.nextDue).min().orElse(Expiry.NEVER);
         return pages.entrySet().stream()
                 .filter(page -> page.getValue().nextDue <= now)
+                .sorted(Comparator.comparingLong(page -> page.getValue().nextDue))
+                .limit(DUE_PAGES_MAX)
                 .map(page -> view(page.getKey()))
                 .toList();
     }
@@ -212,13 +249,14 @@ public final class Timetable {
 
     private PageView view(long number) {
         Page page = pages.get(number);
+        long[] dueTimes = page.allDueTimes();
         return new PageView(
                 log,
                 number,
                 page.nextDue,
                 (BitSet) page.waiting.clone(),
                 page.storedAt == ON_HEAP ? Optional.empty() : Optional.of(new Place(log, page.storedAt)),
-                Packer.pack(out -> packNumbers(out, page.dueTimes)));
+                Packer.pack(out -> packNumbers(out, dueTimes)));
     }
 
     synchronized void clear() {
@@ -226,6 +264,7 @@ public final class Timetable {
         pages.clear();
         onHeap.clear();
         waiting = 0;
+        dueTimesOnHeap = 0;
     }
 
     synchronized void takeChanges(TableChanges<PageKey, ByteBuffer> changes) {

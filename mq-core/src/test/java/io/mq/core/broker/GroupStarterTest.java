@@ -9,6 +9,8 @@ import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.SliceOpener;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -51,7 +53,8 @@ class GroupStarterTest {
                     unread -> {},
                     new SliceOpener(id -> {
                         throw new AssertionError("nothing is sealed");
-                    })),
+                    }),
+                    new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),
             new GroupSequencer());
 
     /** Each time partitions were said to have an offset, these. */

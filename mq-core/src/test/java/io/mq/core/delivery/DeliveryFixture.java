@@ -14,6 +14,8 @@ import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Target;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -94,7 +96,8 @@ final class DeliveryFixture {
                 readFailures::add,
                 new SliceOpener(id -> {
                     throw new AssertionError("nothing is sealed");
-                }));
+                }),
+                new MemoryAccount(Share.BATCH_CACHE, 9 << 20));
         subscriptions = new Subscriptions(
                 new StateView(List.of(state)),
                 context,

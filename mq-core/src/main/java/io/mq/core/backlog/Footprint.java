@@ -1,0 +1,37 @@
+package io.mq.core.backlog;
+
+/**
+ * What the state of queues takes of the heap, in estimated bytes.
+ *
+ * @param peak what it may grow to without further messages, leases, reasons or edits
+ * @param reasons what consumers' reasons take, here and in a checkpoint that is being written
+ * @param checkpoint what all of its pages take while a checkpoint writes or loads them
+ */
+public record Footprint(long used, long peak, long reasons, long checkpoint) {
+    public static final Footprint NONE = new Footprint(0, 0, 0, 0);
+
+    /** The most that one more message adds. */
+    public static final int MESSAGE_BYTES_MAX =
+            Slot.HEAP_BYTES + CompactNotes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + Brake.KEY_HEAP_BYTES;
+
+    /** Of something that does not grow. */
+    public static Footprint of(long bytes) {
+        return new Footprint(bytes, bytes, 0, 0);
+    }
+
+    /** The most that one more reason adds. */
+    public static Footprint ofReason(String reason) {
+        long bytes = SharedValues.ENTRY_HEAP_BYTES + Notes.HEAP_BYTES + 2L * reason.length();
+        return new Footprint(bytes, bytes, bytes + 2L * reason.length(), 2L * reason.length());
+    }
+
+    public Footprint plus(Footprint other) {
+        return new Footprint(
+                used + other.used, peak + other.peak, reasons + other.reasons, checkpoint + other.checkpoint);
+    }
+
+    public Footprint minus(Footprint other) {
+        return new Footprint(
+                used - other.used, peak - other.peak, reasons - other.reasons, checkpoint - other.checkpoint);
+    }
+}

@@ -1,0 +1,49 @@
+package io.mq.core.backlog;
+
+import java.util.function.ToIntFunction;
+
+/** Keeps one instance of each value for as long as a slot uses it, and counts the heap of those instances. */
+final class SharedValues<T> {
+    /** Of a {@link Use} and its place in the map. */
+    static final int ENTRY_HEAP_BYTES = 64;
+
+    private final ShrinkingMap<T, Use<T>> uses = new ShrinkingMap<>();
+    private final ToIntFunction<T> heapBytesOf;
+    private long heapBytes;
+
+    private static final class Use<T> {
+        final T value;
+        int count;
+
+        Use(T value) {
+            this.value = value;
+        }
+    }
+
+    SharedValues(ToIntFunction<T> heapBytesOf) {
+        this.heapBytesOf = heapBytesOf;
+    }
+
+    /** Returns the instance to keep in place of the value. */
+    T acquire(T value) {
+        Use<T> use = uses.get(value);
+        if (use == null) {
+            use = new Use<>(value);
+            uses.put(value, use);
+            heapBytes += ENTRY_HEAP_BYTES + heapBytesOf.applyAsInt(value);
+        }
+        use.count++;
+        return use.value;
+    }
+
+    void release(T value) {
+        if (--uses.get(value).count == 0) {
+            uses.remove(value);
+            heapBytes -= ENTRY_HEAP_BYTES + heapBytesOf.applyAsInt(value);
+        }
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+}

@@ -1,0 +1,220 @@
+package io.mq.core.delivery;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.OffsetOutOfRangeException;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+
+/**
+ * Reads a log for those who take a few messages at a time. A batch can only be checked, decrypted and decompressed as a
+ * whole, so a large one is split into small plain batches, called pieces, and those after the wanted offset are cached.
+ *
+ * <p>The cache has three tiers by a piece's distance from the wanted offset, and each evicts its oldest pieces. So a few
+ * readers find 2 MiB ahead of them, while many readers displace only each other's distant pieces.
+ *
+ * <p>Safe for use by any thread; waits for the disk.
+ */
+public final class BatchCache {
+
+    /** A piece ends before this is exceeded; one record always fits. */
+    private static final int PIECE_BYTES = 32 << 10;
+
+    /** A batch up to this size, decompressed, is cheap enough to read again. */
+    private static final int SMALL_BYTES_MAX = 128 << 10;
+
+    /** What the batches of one read may decompress to, unless the caller asks for more or the first one is larger. */
+    private static final int DECOMPRESSED_BYTES_MAX = 512 << 10;
+
+    /** Larger batches are split one at a time, because each takes its size twice until it is done. */
+    private static final int CONCURRENT_BYTES_MAX = 1 << 20;
+
+    /** Of the objects that hold a piece here. */
+    private static final int PIECE_HEAP_BYTES = 200;
+
+    private final SliceOpener opener;
+    private final MemoryAccount account;
+    private final Object splittingLock = new Object();
+
+    /** Guarded by {@code this}, as is the content of the tiers. By their first records. */
+    private final NavigableMap<Place, Piece> pieces =
+            new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+
+    private final List<Tier> tiers = List.of(new Tier(PIECE_BYTES / 2), new Tier(256 << 10), new Tier(2 << 20));
+
+    /** @param storedBase the base offset of the stored batch */
+    private record Piece(Place first, long storedBase, RecordBatch batch) {
+        long heapBytes() {
+            return PIECE_HEAP_BYTES + batch.sizeInBytes();
+        }
+    }
+
+    private static final class Tier {
+        /** Its pieces begin less than so many bytes after the wanted record. */
+        final int distance;
+
+        final Deque<Piece> oldestFirst = new ArrayDeque<>();
+        long heapBytes;
+
+        Tier(int distance) {
+            this.distance = distance;
+        }
+    }
+
+    /** @param account its limit is the size of the cache */
+    public BatchCache(SliceOpener opener, MemoryAccount account) {
+        this.opener = opener;
+        this.account = account;
+    }
+
+    /** As {@link SegmentLog#read(LogCursor, int)}, but returns a piece in place of a large batch. */
+    public LogSlice read(PartitionId partition, SegmentLog log, LogCursor cursor, int bytesMax)
+            throws IOException, OffsetOutOfRangeException {
+        return read(partition, log, cursor, bytesMax, ByteBuffer::allocate, false);
+    }
+
+    /**
+     * The same, into a buffer of the caller's.
+     *
+     * @param prefersWhole whether a large batch stays as it is stored if the cursor is at its first record
+     */
+    public LogSlice read(
+            PartitionId partition,
+            SegmentLog log,
+            LogCursor cursor,
+            int bytesMax,
+            IntFunction<ByteBuffer> buffers,
+            boolean prefersWhole)
+            throws IOException, OffsetOutOfRangeException {
+        Place wanted = new Place(partition, cursor.nextOffset());
+        Optional<Piece> cached = find(wanted)
+                .filter(piece -> log.start() <= wanted.offset() && wanted.offset() < log.end())
+                .filter(piece -> !prefersWhole || piece.storedBase < wanted.offset());
+        if (cached.isPresent()) {
+            return sliceOf(cached.get().batch);
+        }
+        LogSlice slice = log.read(cursor, bytesMax, buffers);
+        LogSlice small = smallBatchesOf(slice, bytesMax);
+        if (slice.isEmpty() || !small.isEmpty()) {
+            return small;
+        }
+        RecordBatch large = slice.batches().get(0);
+        if (large.count() == 1 || (prefersWhole && large.baseOffset() == wanted.offset())) {
+            return slice.first(1);
+        }
+        if (large.uncompressedSize() <= CONCURRENT_BYTES_MAX) {
+            return split(wanted, log, slice.first(1));
+        }
+        synchronized (splittingLock) {
+            cached = find(wanted);
+            return cached.isPresent() ? sliceOf(cached.get().batch) : split(wanted, log, slice.first(1));
+        }
+    }
+
+    /** The batches of a slice before its first large one, as far as one turn of a thread may decompress them. */
+    static LogSlice smallBatchesOf(LogSlice slice, int bytesMax) {
+        long rest = Math.max(bytesMax, DECOMPRESSED_BYTES_MAX);
+        int count = 0;
+        for (RecordBatch batch : slice.batches()) {
+            rest -= batch.uncompressedSize();
+            if (rest < 0 || batch.uncompressedSize() > SMALL_BYTES_MAX) {
+                break;
+            }
+            count++;
+        }
+        return slice.first(count);
+    }
+
+    /** Caches pieces from the wanted record on, and returns the first. */
+    private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
+        RecordBatch batch = opener.open(wanted.log(), log, stored, ByteBuffer::allocate)
+                .batches()
+                .get(0);
+        List<ByteBuffer> records;
+        try {
+            records = batch.records();
+        } catch (InvalidBatchException e) {
+            // The caller finds the same, reports it, and goes on after the batch.
+            return stored;
+        }
+        RecordBatch first = null;
+        int from = (int) (wanted.offset() - batch.baseOffset());
+        int distance = 0;
+        for (Tier tier : tiers) {
+            while (from < records.size() && distance < tier.distance) {
+                List<ByteBuffer> run = pieceAt(records, from);
+                boolean isTooLarge = run.get(0).remaining() > tierBytes() / 2;
+                if (isTooLarge && first != null) {
+                    return sliceOf(first);
+                }
+                RecordBatch piece = BatchBuilder.partOf(batch, from, run, Compression.NONE);
+                if (!isTooLarge) {
+                    keep(tier, new Piece(new Place(wanted.log(), piece.baseOffset()), batch.baseOffset(), piece));
+                }
+                first = first == null ? piece : first;
+                distance += piece.sizeInBytes();
+                from += run.size();
+            }
+        }
+        return sliceOf(first);
+    }
+
+    /** A piece is in no segment, so a cursor that moves by this slice keeps no position. */
+    private static LogSlice sliceOf(RecordBatch piece) {
+        return new LogSlice(-1, 0, List.of(piece), piece.bytes());
+    }
+
+    private static List<ByteBuffer> pieceAt(List<ByteBuffer> records, int from) {
+        List<ByteBuffer> run = new ArrayList<>();
+        long bytes = 0;
+        for (ByteBuffer record : records.subList(from, records.size())) {
+            bytes += BatchBuilder.sizeOf(record);
+            if (bytes > PIECE_BYTES && !run.isEmpty()) {
+                break;
+            }
+            run.add(record);
+        }
+        return run;
+    }
+
+    private long tierBytes() {
+        return account.limit() / tiers.size();
+    }
+
+    private synchronized void keep(Tier tier, Piece piece) {
+        if (pieces.putIfAbsent(piece.first, piece) != null) {
+            return;
+        }
+        long before = tier.heapBytes;
+        tier.oldestFirst.add(piece);
+        tier.heapBytes += piece.heapBytes();
+        while (tier.heapBytes > tierBytes()) {
+            tier.heapBytes -= pieces.remove(tier.oldestFirst.remove().first).heapBytes();
+        }
+        account.charge(tier.heapBytes - before);
+    }
+
+    private synchronized Optional<Piece> find(Place place) {
+        return Optional.ofNullable(pieces.floorEntry(place))
+                .map(Map.Entry::getValue)
+                .filter(piece -> piece.first.log().equals(place.log()) && place.offset() < piece.batch.nextOffset());
+    }
+}

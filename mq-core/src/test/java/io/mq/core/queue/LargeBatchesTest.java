@@ -1,0 +1,174 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.management.ThreadMXBean;
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.Record;
+import io.mq.batch.Records;
+import io.mq.core.broker.Fetched;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.queue.Settlement.Action;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Taking a few messages of a batch costs neither an object for each of its records nor the whole batch each time. */
+class LargeBatchesTest extends QueueFixture {
+    /** Just under 1 MiB. An object for each takes 6 MB. */
+    private static final int COUNT = 100_000;
+
+    private static final int STEPS = 40;
+
+    /** Reading the batch in each step takes 40 MiB. */
+    private static final long ALLOCATED_BYTES_MAX = 24 << 20;
+
+    private void publish(int partition, Compression compression, int count, IntFunction<Record> records) {
+        BatchBuilder batch = new BatchBuilder(compression);
+        IntStream.range(0, count).mapToObj(records).forEach(batch::add);
+        fixture.broker()
+                .batchPublisher()
+                .publish(TOPIC, OptionalInt.of(partition), batch.build(), Optional.empty())
+                .join();
+    }
+
+    private void publishNumbers(Compression compression) {
+        publish(0, compression, COUNT, i -> record(Integer.toString(i)));
+    }
+
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    /** @param first is not counted: it has the batch read */
+    private static long allocatedBy(Runnable first, Runnable work) {
+        first.run();
+        Map<Long, Long> before = allocated();
+        work.run();
+        return allocated().entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
+                .sum();
+    }
+
+    private static Map<Long, Long> allocated() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Map<Long, Long> bytes = new HashMap<>();
+        for (long id : threads.getAllThreadIds()) {
+            bytes.put(id, threads.getThreadAllocatedBytes(id));
+        }
+        return bytes;
+    }
+
+    private List<Fetched.Message> fetch(long offset, int max) {
+        return fixture.broker()
+                .reader()
+                .fetch(TOPIC, 0, offset, max, 1 << 20, Duration.ZERO)
+                .join()
+                .messages();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void fetchesReadTheBatchOnceAndFindEveryRecord(Compression compression) {
+        publishNumbers(compression);
+
+        assertThat(allocatedBy(
+                        () -> fetch(0, 1),
+                        () -> IntStream.range(0, STEPS)
+                                .forEach(step -> assertThat(fetch(step * 2_000L, 10))
+                                        .extracting(message -> text(message.record()))
+                                        .isEqualTo(numbers(step * 2_000, step * 2_000 + 10)))))
+                .isLessThan(ALLOCATED_BYTES_MAX);
+        assertThat(fixture.fetch(TOPIC, 0, COUNT - 9_000)).isEqualTo(numbers(COUNT - 9_000, COUNT));
+    }
+
+    @Test
+    void subscriberWithLittleCreditHasTheBatchReadOnce() {
+        publishNumbers(Compression.LZ4);
+        RecordingSubscriber subscriber = new RecordingSubscriber(1);
+        Subscription subscription = fixture.broker()
+                .consumers()
+                .subscribe(
+                        new SubscribeRequest(TOPIC, "", "", "test", OptionalInt.empty(), StartPosition.EARLIEST),
+                        subscriber);
+        Runnable taken = () -> await().pollInterval(Duration.ofMillis(1)).until(() -> !subscriber.isReady());
+
+        assertThat(allocatedBy(
+                        taken,
+                        () -> IntStream.range(0, STEPS).forEach(step -> {
+                            subscriber.grant(10);
+                            subscription.resume();
+                            taken.run();
+                        })))
+                .isLessThan(ALLOCATED_BYTES_MAX);
+        await().untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(numbers(0, 10 * STEPS + 1)));
+    }
+
+    @Test
+    void queueThatTakesTurnsInSeveralBatchesReadsEachOnce() {
+        int partitions = 6;
+        fixture.broker().topics().delete(TOPIC).join();
+        fixture.create(TOPIC, partitions);
+        IntStream.range(0, partitions)
+                .forEach(partition -> publish(partition, Compression.ZSTD, COUNT, i -> record(Integer.toString(i))));
+        Map<Integer, Integer> next = new HashMap<>();
+        Runnable work = () -> {
+            List<LeasedMessage> messages = receive(10);
+            assertThat(messages).hasSize(10);
+            messages.forEach(leased -> assertThat(text(leased.message().record()))
+                    .isEqualTo(Integer.toString(next.merge(leased.message().partition(), 1, Integer::sum) - 1)));
+            settle(messages, Action.ACK);
+        };
+
+        assertThat(allocatedBy(
+                        () -> {
+                            while (next.size() < partitions) {
+                                work.run();
+                            }
+                        },
+                        () -> IntStream.range(0, STEPS).forEach(step -> work.run())))
+                .isLessThan(ALLOCATED_BYTES_MAX);
+        MemoryAccount cache = fixture.broker().memory().account(Share.BATCH_CACHE);
+        assertThat(cache.used()).isPositive().isLessThanOrEqualTo(cache.limit());
+    }
+
+    @Test
+    void headersCountTowardsTheBytesOfAnAnswer() {
+        List<Record.Header> headers = Collections.nCopies(1_000, new Record.Header("", ""));
+        publish(0, Compression.NONE, 100, i -> new Record(Optional.empty(), Records.bytes(""), headers));
+
+        assertThat(receive(100)).hasSize(3);
+        assertThat(fetch(0, 100)).hasSize(7);
+    }
+
+    @Test
+    void compressedRecordWithTooManyHeadersIsSkipped() {
+        List<Record.Header> headers = Collections.nCopies(150_000, new Record.Header("", ""));
+        publish(
+                0,
+                Compression.ZSTD,
+                2,
+                i -> i == 0 ? new Record(Optional.empty(), Records.bytes(""), headers) : record("b"));
+
+        assertThat(texts(receive(2))).containsExactly("b");
+        assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly("b");
+    }
+}

@@ -1,0 +1,175 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static io.mq.core.message.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StateMemoryTest extends QueueFixture {
+    private static final int SETTING = 512 << 10;
+    private static final int LIMIT = SETTING + SETTING / 2;
+
+    @BeforeEach
+    void shrink() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", Integer.toString(SETTING)).restart();
+    }
+
+    private List<LeasedMessage> receive(String group, int max) {
+        return queues().receive(new WorkRequest(TOPIC, group, "w", "test", Optional.empty()), max, Duration.ZERO)
+                .thenCompose(Parcel::open)
+                .join();
+    }
+
+    private void settle(String group, List<LeasedMessage> messages, Action action, Function<String, String> reason) {
+        assertThat(queues().settle(
+                                TOPIC,
+                                group,
+                                messages.stream()
+                                        .map(each -> new Settlement(
+                                                each.token(), action, Optional.empty(), reason.apply(each.token())))
+                                        .toList())
+                        .join())
+                .allMatch(result -> result.state().isPresent());
+    }
+
+    private long stateBytes(List<String> groups) {
+        return groups.stream()
+                .mapToLong(group -> queues().figures(group).get(0).stateBytes())
+                .sum();
+    }
+
+    private static String longReason(String token) {
+        return token + "x".repeat(900);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NACK", "REJECT", "PARK"})
+    void stateStaysWithinItsLimitWhenAllThatFitsFailsWithDistinctReasons(Action action) {
+        record Held(String group, List<LeasedMessage> messages) {}
+        List<String> groups = List.of("a", "b", "c");
+        publish(4_000, i -> record("m"));
+        List<Held> held = new ArrayList<>();
+        await().pollInterval(Duration.ofMillis(20)).until(() -> {
+            groups.forEach(group -> held.add(new Held(group, receive(group, 1_000))));
+            return !queues().problems().isEmpty();
+        });
+
+        held.forEach(each -> {
+            settle(each.group, each.messages, action, StateMemoryTest::longReason);
+            assertThat(stateBytes(groups)).isLessThanOrEqualTo(LIMIT);
+        });
+        // Dead letters are written by now, too.
+        await().until(() -> fixture.broker().memory().account(Share.BACKGROUND).used() == 0);
+        assertThat(stateBytes(groups)).isBetween(SETTING * 9L / 10, (long) LIMIT);
+    }
+
+    @Test
+    void retriesLeaveRoomForTheReasonsOfDeadMessagesAndAreDrained() {
+        configure("", 5, DEAD_LETTER);
+        publish(1_000, i -> record("m"));
+        List<LeasedMessage> leased = receive(1_000);
+
+        settle(GROUP, leased.subList(1, 1_000), Action.NACK, StateMemoryTest::longReason);
+        settle(GROUP, leased.subList(0, 1), Action.REJECT, StateMemoryTest::longReason);
+
+        assertThat(explain(0).reason()).isEqualTo(longReason(leased.get(0).token()));
+        assertThat(explain(1).reason()).isEqualTo(longReason(leased.get(1).token()));
+        assertThat(explain(100).reason()).isEmpty();
+        fixture.passTime(Duration.ofMinutes(1));
+        settle(receive(1_000), Action.ACK);
+        assertThat(figures().count(DeliveryState.DONE)).isEqualTo(999);
+        assertThat(figures().stateBytes()).isLessThan(10_000);
+    }
+
+    @Test
+    void stateThatIsLargerThanItsLimitIsDrainedOneLeaseAtATime() throws IOException {
+        publish(2_000, i -> record("m"));
+        settle(receive(1_000), Action.NACK);
+        fixture.set("mq.queues.state-bytes-max", "64KiB").restart();
+        fixture.passTime(Duration.ofMinutes(1));
+
+        List<LeasedMessage> first = receive(10);
+        assertThat(receive(10)).isEmpty();
+        assertThat(figures().pauses()).singleElement().asString().contains("when its 10 leased messages are settled");
+        settle(first, Action.ACK);
+        await().until(() -> {
+            settle(receive(1_000), Action.ACK);
+            return figures().count(DeliveryState.DONE) == 2_000;
+        });
+    }
+
+    @Test
+    void groupsWithoutWorkersLeaveHalfOfTheMemoryToOthers() {
+        List<String> idle = IntStream.range(0, 12).mapToObj(i -> "idle" + i).toList();
+        idle.forEach(group -> receive(group, 1));
+        publish(2_000, i -> record("m"));
+        await().until(() -> stateBytes(idle) >= SETTING / 2);
+
+        await().until(() -> receive(1_000).size() > StateMemory.OPEN_ASSURED);
+        assertThat(stateBytes(idle)).isLessThan(SETTING);
+        assertThat(queues().problems()).isEmpty();
+    }
+
+    @Test
+    void schedulingIsRefusedWhileScheduledMessagesTakeTheirPart() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "64KiB").restart();
+        MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
+        Due later = new Due.After(Duration.ofSeconds(30));
+        publish(later, IntStream.range(0, 120_000).mapToObj(i -> record("")).toList());
+        await().until(() -> account.used() > 32 << 10);
+
+        assertThat(account.used()).isLessThan(64 << 10);
+        assertThatThrownBy(() -> publish(later, List.of(record("m"))))
+                .hasMessageContaining("scheduled messages may take half of it");
+        publish(record("now"));
+    }
+
+    @Test
+    void deadLettersWaitForTheBackgroundShare() {
+        MemoryAccount background = fixture.broker().memory().account(Share.BACKGROUND);
+        configure("", 1, DEAD_LETTER);
+        publish(record("m"));
+        receive(1);
+        background.charge(background.limit());
+        fixture.passTime(Duration.ofMinutes(1));
+        receive(1);
+
+        await().until(() -> background.waiting() > 0);
+        assertThat(explain(0).deadLetter()).isEmpty();
+        background.release(background.limit());
+        await().until(() -> explain(0).deadLetter().isPresent());
+    }
+
+    @Test
+    void keyBehindAHeldLeaseThatStopsReadingIsNamed() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "40MiB").restart();
+        publish(12_001, i -> record(i == 12_000 ? "other" : "hot", "m"));
+        assertThat(receive(1)).hasSize(1);
+
+        await().untilAsserted(() -> assertThat(figures().pauses())
+                .singleElement()
+                .asString()
+                .contains("wait behind others of their keys", "settle the leased messages"));
+        assertThat(explain(12_000).text()).contains(figures().pauses().get(0));
+        assertThat(fixture.broker().groups().describe(GROUP).problems())
+                .containsAll(figures().pauses());
+    }
+}
