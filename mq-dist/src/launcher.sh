@@ -13,6 +13,7 @@ chaos_jar=$home/mq-chaos.jar
 kafka_lib=
 jvm_options=$home/server-config/jvm.options
 cache=${XDG_CACHE_HOME:-${HOME:-/dev/null}/.cache}/mq
+heap_percent=
 
 # The command line lists, completes and suggests these beside its own.
 commands=server,secure,inspect,bench,chaos
@@ -87,12 +88,31 @@ find_class_archive() {
 
 # --- commands ---------------------------------------------------------------------------------------------------------
 
+# Sets $sizing, the options that follow jvm.options on this machine. It leaves out what the operator has chosen.
+# choose_sizing [PERCENT]: of the memory for the heap, instead of what jvm.options says.
+choose_sizing() {
+    environment="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+    # The command line would override a percentage in the environment, unlike an -Xmx there.
+    percent=$(printf '%s\n' "$environment" | sed -n 's/.*-XX:MaxRAMPercentage=\([0-9.]*\).*/\1/p')
+    percent=${percent:-${1:-}}
+    sizing=${percent:+-XX:MaxRAMPercentage=$percent}
+
+    # G1's concurrent threads need a core of their own to pay off. Java refuses to start with two collectors.
+    cores=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+    chosen="$environment ${_JAVA_OPTIONS:-} $(sed 's/#.*//' "$jvm_options" 2>/dev/null || true)"
+    if [ "$cores" -lt 4 ] && ! printf '%s\n' "$chosen" | grep -Eq '\+Use(Serial|Parallel|G1|Z|Shenandoah)GC'; then
+        sizing="$sizing -XX:+UseSerialGC"
+    fi
+}
+
 # server ARGUMENT...: becomes a node. MQ_JAVA_OPTS replaces the options of the virtual machine.
 server() {
     # With one memory pool for each of its many threads, the C library would hold tens of megabytes that nobody uses.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
     if [ -z "${MQ_JAVA_OPTS:-}" ]; then
-        exec "$java" "@$jvm_options" -jar "$server_jar" "$@"
+        choose_sizing "$heap_percent"
+        # shellcheck disable=SC2086 # The options are several words.
+        exec "$java" "@$jvm_options" $sizing -jar "$server_jar" "$@"
     fi
     # shellcheck disable=SC2086 # The options are several words.
     exec "$java" $MQ_JAVA_OPTS -jar "$server_jar" "$@"
@@ -103,12 +123,13 @@ secure() {
 }
 
 inspect() {
-    exec "$java" -Xmx256m -XX:+UseSerialGC -jar "$server_jar" inspect "$@"
+    exec "$java" -XX:MaxRAMPercentage=33.4 -XX:+UseSerialGC -jar "$server_jar" inspect "$@"
 }
 
 # with_servers JAVA_ARGUMENT...: becomes a program that starts nodes of its own, as server does.
 with_servers() {
-    exec "$java" -Dmq.system.server-jar="$server_jar" -Dmq.system.server-jvm="${MQ_JAVA_OPTS:-@$jvm_options}" "$@"
+    choose_sizing
+    exec "$java" -Dmq.system.server-jar="$server_jar" -Dmq.system.server-jvm="${MQ_JAVA_OPTS:-$sizing @$jvm_options}" "$@"
 }
 
 bench() {
@@ -151,6 +172,8 @@ run_dev() {
     seeds=127.0.0.1:7801,127.0.0.1:7811,127.0.0.1:7821
     mkdir -p "$1"
     if [ -d "$1/n1/security" ]; then http=https; else http=http; fi
+    # The three share what one node would take.
+    heap_percent=11.2
     nodes=
     for i in 1 2 3; do
         server --node-id "n$i" --data-dir "$1/n$i" \

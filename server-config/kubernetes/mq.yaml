@@ -151,6 +151,7 @@ spec:
               scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
+          # The heap is a third of the memory limit. Raise both figures for more topics, consumers or queued messages.
           resources:
             requests:
               cpu: 500m

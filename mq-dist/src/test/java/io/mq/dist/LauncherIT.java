@@ -56,6 +56,25 @@ class LauncherIT {
         assertThat(shell.run("usr/bin/mq " + words)).endsWith(call);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            2, '',                       '',           -XX:+UseSerialGC|
+            4, '',                       '',           ''
+            2, -XX:+UseG1GC,             '',           ''
+            2, '',                       -XX:+UseZGC,  ''
+            2, '',                       #-XX:+UseZGC, -XX:+UseSerialGC|
+            8, -XX:MaxRAMPercentage=7.5, '',           -XX:MaxRAMPercentage=7.5|
+            """)
+    void collectorFollowsTheCoresAndExplicitOptionsWin(int cores, String environment, String file, String added)
+            throws IOException {
+        shell.define("nproc", "echo " + cores);
+        shell.export("JAVA_TOOL_OPTIONS", environment);
+        Files.writeString(home.resolve("etc/mq/jvm.options"), file + "\n");
+
+        assertThat(shell.run("usr/bin/mq server")).contains("/jvm.options|" + added + "-jar|");
+        assertThat(shell.run("MQ_JAVA_OPTS=-Xmx1g usr/bin/mq server")).contains("/data|-Xmx1g|-jar|");
+    }
+
     @Test
     void helpAndCompletionBuildNothing() throws IOException {
         assertThat(shell.run("./mq")).contains("verify", "package");

@@ -5,6 +5,8 @@ import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.RecoverySummary;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.core.tls.NodeTls;
 import jakarta.enterprise.context.RequestScoped;
@@ -44,6 +46,22 @@ public class NodeResource {
     /** What the last start had to make up for. */
     public record Recovery(long commands, long bytes, double milliseconds) {}
 
+    /** A share of the memory budget. */
+    public record MemoryShare(
+            String name, String content, boolean heap, long limitBytes, long usedBytes, long refusals) {
+
+        static MemoryShare of(MemoryAccount account) {
+            Share share = account.share();
+            return new MemoryShare(
+                    share.label(),
+                    share.content(),
+                    share.isOnHeap(),
+                    account.limit(),
+                    account.used(),
+                    account.refusals());
+        }
+    }
+
     public record Node(
             String nodeId,
             String version,
@@ -53,6 +71,7 @@ public class NodeResource {
             long replayableJournalBytes,
             long usableDiskBytes,
             int subscriptions,
+            List<MemoryShare> memory,
             Health health,
             List<String> warnings) {}
 
@@ -71,6 +90,7 @@ public class NodeResource {
                 status.replayableJournalBytes(),
                 status.usableDiskBytes(),
                 status.subscriptions(),
+                broker.memory().accounts().stream().map(MemoryShare::of).toList(),
                 show(status.health()),
                 status.warnings());
     }

@@ -2103,9 +2103,19 @@ components:
         commands: { type: integer, format: int64 }
         bytes: { type: integer, format: int64 }
         milliseconds: { type: number, format: double }
+    MemoryShare:
+      type: object
+      required: [name, content, heap, limitBytes, usedBytes, refusals]
+      properties:
+        name: { type: string }
+        content: { type: string, description: What is charged to this share of the memory budget }
+        heap: { type: boolean, description: False for direct memory }
+        limitBytes: { type: integer, format: int64 }
+        usedBytes: { type: integer, format: int64 }
+        refusals: { type: integer, format: int64, description: "Since the node's start" }
     Node:
       type: object
-      required: [nodeId, version, dataDirectory, recovery, checkpointAgeSeconds, replayableJournalBytes, usableDiskBytes, subscriptions, health, warnings]
+      required: [nodeId, version, dataDirectory, recovery, checkpointAgeSeconds, replayableJournalBytes, usableDiskBytes, subscriptions, memory, health, warnings]
       properties:
         nodeId: { type: string }
         version: { type: string }
@@ -2115,6 +2125,7 @@ components:
         replayableJournalBytes: { type: integer, format: int64 }
         usableDiskBytes: { type: integer, format: int64 }
         subscriptions: { type: integer, format: int32 }
+        memory: { type: array, items: { $ref: '#/components/schemas/MemoryShare' } }
         health: { $ref: '#/components/schemas/Health' }
         warnings: { type: array, description: "What is no problem today and may become one, such as a node that is open to strangers", items: { type: string } }
     ClusterNode:

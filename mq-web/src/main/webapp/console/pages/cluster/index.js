@@ -7,6 +7,7 @@ import { html } from '../../ui/html.js';
 import { Badge, Card, Empty, Facts, Heading, Loaded, Notice } from '../../ui/parts.js';
 import { buttons, Table } from '../../ui/table.js';
 import { AddNode, Drain, FinishUpgrade, MoveLeader, Remove, resume, shardsLedBy, successors } from './changes.js';
+import { Memory } from './memory.js';
 
 const ROLE_TONES = { LEADER: 'accent', ABSENT: 'critical' };
 
@@ -30,7 +31,8 @@ export default function ClusterPage() {
       <div class="nodes">
         ${cluster.nodes.map(node => html`<${Node} key=${node.nodeId} node=${node} cluster=${cluster} />`)}
       </div>
-      <${cluster.clusterId ? Shards : Alone} cluster=${cluster} />`}
+      <${cluster.clusterId ? Shards : Alone} cluster=${cluster} />
+      <${Memory} />`}
     <//>`;
 }
 

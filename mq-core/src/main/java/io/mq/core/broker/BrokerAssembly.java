@@ -52,6 +52,9 @@ final class BrokerAssembly {
     /** The checkpoint stores that are open, to be closed if the start fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
 
+    /** Null until the shards are open. */
+    private MetadataMemory metadata;
+
     private BrokerAssembly(
             BrokerConfig config,
             BrokerPlatform platform,
@@ -64,6 +67,8 @@ final class BrokerAssembly {
         this.directory = directory;
         this.threads = threads;
         this.memory = new MemoryBudget(config.memory());
+        // The cache evicts by itself, and is full after the first few batches.
+        memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
     }
 
@@ -106,12 +111,19 @@ final class BrokerAssembly {
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
         seat.ifPresent(taken -> taken.hasMasterKeys(keyring.masterKeyIds()));
         List<StateChangeRelay> relays = new ArrayList<>();
-        List<Shard> opened = new ArrayList<>();
+        List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
             StateChangeRelay relay = new StateChangeRelay(shard == 0, figures, keyring, threads.upkeep());
             relays.add(relay);
-            ShardData data = data(shard, opener, relay);
-            Journal journal = new BudgetedJournal(data.journal(), memory.account(Share.JOURNAL));
+            recovered.add(data(shard, opener, relay));
+        }
+        metadata =
+                new MetadataMemory(recovered.stream().map(ShardData::state).toList(), memory.account(Share.METADATA));
+        List<Shard> opened = new ArrayList<>();
+        for (int shard = 0; shard < shardCount(); shard++) {
+            ShardData data = recovered.get(shard);
+            Journal journal =
+                    new BudgetedJournal(data.journal(), data.state(), memory.account(Share.JOURNAL), metadata);
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, seat.isPresent());
@@ -123,6 +135,7 @@ final class BrokerAssembly {
                 shards.state(),
                 delivery,
                 config.delivery(),
+                memory.account(Share.CONNECTIONS),
                 starter,
                 new PartitionAssigner(shards, homes),
                 homes,
@@ -277,6 +290,12 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         upkeep.startOn(threads.upkeep());
+        Upkeep.repeat(threads.upkeep(), "measurement of metadata", Duration.ofSeconds(1), () -> {
+            metadata.measure();
+            if (metadata.isNearlyFull()) {
+                roster.forgetSomeIdle();
+            }
+        });
         BrokerStatus status = new BrokerStatus(
                 config, directory, shards, subscriptions, queues, diskSpace, figures, damage, scrubber, seals, seat);
         ClusterOperations cluster = seat.map(ClusterSeat::operations)

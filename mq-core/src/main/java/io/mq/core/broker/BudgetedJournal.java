@@ -3,14 +3,20 @@ package io.mq.core.broker;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
+import io.mq.core.error.BrokerException;
 import io.mq.core.journal.Journal;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.state.ShardState;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Charges a shard's commands, until they are answered, to the one memory share that all shards of the node use. */
-record BudgetedJournal(Journal journal, MemoryAccount memory) implements Journal {
+/**
+ * Charges a shard's commands to memory shares that all shards of the node use: the commands themselves until they are
+ * answered, and the metadata that they add.
+ */
+record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
+        implements Journal {
 
     /** The objects around a command: its futures, its place in the queue and its caller's state. */
     private static final int OVERHEAD_BYTES = 400;
@@ -24,10 +30,20 @@ record BudgetedJournal(Journal journal, MemoryAccount memory) implements Journal
         if (!memory.tryAcquire(bytes, bytes > SMALL_BYTES ? memory.limit() / 16 * 15 : memory.limit())) {
             return CompletableFuture.failedFuture(memory.refusal());
         }
+        long metadataBytes;
+        try {
+            metadataBytes = metadata.admit(state, command);
+        } catch (BrokerException e) {
+            memory.release(bytes);
+            return CompletableFuture.failedFuture(e);
+        }
         // A dependent future would wrap failures in a CompletionException, which callers of a journal do not expect.
         CompletableFuture<R> answer = new CompletableFuture<>();
         var unused = journal.submit(command).whenComplete((result, failure) -> {
             memory.release(bytes);
+            if (metadataBytes > 0) {
+                metadata.answered(metadataBytes, failure == null);
+            }
             if (failure == null) {
                 answer.complete(result);
             } else {

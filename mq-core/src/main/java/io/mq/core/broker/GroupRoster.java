@@ -18,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
  * <p>Safe for use by any thread; nothing here waits.
  */
 final class GroupRoster {
+    /** Few, since each may lose where it was told to begin. */
+    private static final int FORGOTTEN_AT_ONCE = 16;
+
     private final Shards shards;
     private final StateView state;
     private final Subscriptions subscriptions;
@@ -56,6 +59,13 @@ final class GroupRoster {
         }
     }
 
+    /** The same when memory for metadata is short. Only a group's coordinator knows that it has no members. */
+    void forgetSomeIdle() {
+        Set<String> coordinated = state.groups();
+        coordinated.removeIf(group -> !shards.home(group).leadership().isLeading());
+        var unused = forgetIdle(coordinated, FORGOTTEN_AT_ONCE);
+    }
+
     /** @return whether there are as many that may be forgotten */
     private boolean forgetIdle(Set<String> groups, int count) {
         Set<String> live = subscriptions.groupsWithMembers();
@@ -80,7 +90,8 @@ final class GroupRoster {
                 () -> shards.passBarriers()
                         .thenCompose(passed -> hasSomethingToKeep(group) || subscriptions.hasMembers(group)
                                 ? CompletableFuture.completedFuture(false)
-                                : deleteEverywhere(group)));
+                                : deleteEverywhere(group)
+                                        .whenComplete((wasThere, failure) -> subscriptions.groupDeleted(group))));
     }
 
     CompletableFuture<Boolean> deleteEverywhere(String group) {

@@ -36,7 +36,7 @@ public final class DeliverySettings {
             "40MiB",
             64 * SettingGroup.KIB,
             64 * SettingGroup.GIB,
-            "How much of the heap the unsettled and dead messages of all queue groups may take.");
+            "How much of the heap the unsettled and dead messages of all queue groups may take. Unless it is set, it grows with a heap of more than 384 MiB.");
 
     private DeliverySettings() {}
 }

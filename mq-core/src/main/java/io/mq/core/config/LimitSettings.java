@@ -73,8 +73,8 @@ public final class LimitSettings {
             "64MiB",
             SettingGroup.MIB,
             4 * SettingGroup.GIB,
-            "Bytes of all calls together that may arrive or wait for the disk before calls are refused (BROKER_BUSY)."
-                    + " Messages of more than 1 MiB that wait for consumers may take as much again.");
+            "If set, caps each memory share for requests, responses and commands in flight; beyond a share, calls wait or are"
+                    + " refused (BROKER_BUSY). Unless it is set, the shares follow the heap alone.");
 
     private LimitSettings() {}
 }

@@ -11,7 +11,7 @@ import io.mq.core.state.GroupOffset;
 import io.mq.core.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +43,9 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     /** Guarded by {@code this}. */
     private final Map<Key, ConsumerGroup> groups = new LinkedHashMap<>();
+
+    /** The same by name, so that describing every group does not take quadratic time. Guarded by {@code this}. */
+    private final Map<String, List<ConsumerGroup>> byName = new HashMap<>();
 
     /** Guarded by {@code this}, except where it says otherwise. */
     private final SeekFences fences = new SeekFences();
@@ -78,6 +81,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
             requireRoomForGroup();
             joined = new ConsumerGroup(group, topic, opener, this);
             groups.put(key, joined);
+            byName.computeIfAbsent(group, name -> new ArrayList<>()).add(joined);
         }
         List<GroupMember> earlier = joined.named(member.id());
         requireRoomForMember(joined.members().size() - earlier.size());
@@ -107,14 +111,19 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         if (groups.size() < groupsMax) {
             return;
         }
-        Iterator<ConsumerGroup> oldestFirst = groups.values().iterator();
-        while (oldestFirst.hasNext()) {
-            if (!oldestFirst.next().hasMembers()) {
-                oldestFirst.remove();
-                return;
-            }
-        }
-        throw limitReached("consumer groups with members", groupsMax, "mq.limits.groups-max");
+        remove(groups.values().stream()
+                .filter(group -> !group.hasMembers())
+                .findFirst()
+                .orElseThrow(() -> limitReached("consumer groups with members", groupsMax, "mq.limits.groups-max")));
+    }
+
+    private void remove(ConsumerGroup group) {
+        groups.remove(new Key(group.name(), group.topic().id()));
+        byName.computeIfPresent(group.name(), (name, same) -> same.remove(group) && same.isEmpty() ? null : same);
+    }
+
+    private List<ConsumerGroup> named(String group) {
+        return byName.getOrDefault(group, List.of());
     }
 
     private void requireRoomForMember(int others) {
@@ -207,7 +216,9 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         }
     }
 
-    synchronized void forgetSeeks(String group) {
+    /** The group has been deleted. */
+    synchronized void forget(String group) {
+        named(group).stream().filter(each -> !each.hasMembers()).toList().forEach(this::remove);
         fences.forgetGroup(group);
     }
 
@@ -236,12 +247,15 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     /** Forgets the groups of a topic; its subscriptions are ended by their owner. */
     synchronized void topicDeleted(Topic topic) {
-        groups.keySet().removeIf(key -> key.topicId() == topic.id());
+        groups.values().stream()
+                .filter(group -> group.topic().id() == topic.id())
+                .toList()
+                .forEach(this::remove);
         fences.forgetTopic(topic.id());
     }
 
     synchronized boolean hasMembers(String group) {
-        return groups.values().stream().anyMatch(g -> g.name().equals(group) && g.hasMembers());
+        return named(group).stream().anyMatch(ConsumerGroup::hasMembers);
     }
 
     /** The names of all groups that have members now. */
@@ -255,10 +269,8 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     /** The members of a group in all topics. */
     synchronized List<MemberDescription> describe(String group) {
         List<MemberDescription> descriptions = new ArrayList<>();
-        for (ConsumerGroup each : groups.values()) {
-            if (each.name().equals(group)) {
-                each.members().forEach(member -> descriptions.add(describe(each, member)));
-            }
+        for (ConsumerGroup each : named(group)) {
+            each.members().forEach(member -> descriptions.add(describe(each, member)));
         }
         return descriptions;
     }

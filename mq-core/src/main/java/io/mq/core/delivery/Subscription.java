@@ -6,14 +6,15 @@ import io.mq.core.message.PartitionId;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,16 +51,17 @@ public final class Subscription {
 
     private final Subscriber subscriber;
     private final DeliveryContext context;
+    private final ReaderMemory memory;
     private final Runnable onEnded;
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
     private final Queue<Runnable> controls = new ConcurrentLinkedQueue<>();
 
     /** Changed by runs only; read by any. */
-    private volatile Map<PartitionId, PartitionReader> readers = Map.of();
+    private final Map<PartitionId, PartitionReader> readers = new ConcurrentHashMap<>();
 
     /** The same readers, for runs, which own what follows. */
-    private List<PartitionReader> inTurn = List.of();
+    private final List<PartitionReader> inTurn = new ArrayList<>();
 
     /** Whose turn it is: a subscriber that takes little at a time is sent something of each partition. */
     private int turn;
@@ -72,7 +74,8 @@ public final class Subscription {
     private final AtomicLong blockedSinceNanos = new AtomicLong(READY);
 
     /** @param onEnded called once, when this subscription has sent its last message */
-    Subscription(Subscriber subscriber, DeliveryContext context, Runnable onEnded) {
+    Subscription(Subscriber subscriber, DeliveryContext context, ReaderMemory memory, Runnable onEnded) {
+        this.memory = memory;
         this.subscriber = subscriber;
         this.context = context;
         this.onEnded = onEnded;
@@ -100,7 +103,9 @@ public final class Subscription {
         }
         hasEnded = true;
         readers.values().forEach(reader -> reader.stopWaiting(context.waiters()));
-        read(Map.of());
+        readers.clear();
+        inTurn.clear();
+        memory.resize(0);
         try {
             if (reason != null) {
                 subscriber.end(reason);
@@ -115,9 +120,9 @@ public final class Subscription {
         control(() -> end(reason));
     }
 
-    private void read(Map<PartitionId, PartitionReader> next) {
-        readers = next;
-        inTurn = List.copyOf(next.values());
+    private void stop(PartitionReader reader) {
+        reader.stopWaiting(context.waiters());
+        inTurn.remove(reader);
         turn = 0;
     }
 
@@ -140,30 +145,32 @@ public final class Subscription {
             PartitionReader reader = factory.open();
             if (reader != null) {
                 reader.onGrowth(this::signal);
-                Map<PartitionId, PartitionReader> more = new LinkedHashMap<>(readers);
-                PartitionReader replaced = more.put(reader.partition(), reader);
+                PartitionReader replaced = readers.get(reader.partition());
                 if (replaced != null) {
-                    replaced.stopWaiting(context.waiters());
+                    stop(replaced);
                 }
+                memory.resize(inTurn.size() + 1);
                 subscriber.assigned(reader);
-                read(more);
+                readers.put(reader.partition(), reader);
+                inTurn.add(reader);
             }
         } catch (IOException e) {
             end(context.unreadable(e));
+        } catch (BrokerException e) {
+            end(e);
         }
     }
 
     /** Gives a partition up; {@code onReleased} is called when nothing more of it will be sent. */
     void revoke(PartitionId partition, Runnable onReleased) {
         control(() -> {
-            Map<PartitionId, PartitionReader> fewer = new LinkedHashMap<>(readers);
-            PartitionReader revoked = fewer.remove(partition);
+            PartitionReader revoked = readers.remove(partition);
             if (revoked == null) {
                 onReleased.run();
                 return;
             }
-            revoked.stopWaiting(context.waiters());
-            read(fewer);
+            stop(revoked);
+            memory.resize(inTurn.size());
             subscriber.revoked(revoked.topic(), partition, revoked.generation(), onReleased);
         });
     }

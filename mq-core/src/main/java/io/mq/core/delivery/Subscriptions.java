@@ -2,6 +2,7 @@ package io.mq.core.delivery;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
@@ -34,6 +35,7 @@ public final class Subscriptions {
     private final StateView state;
     private final DeliveryContext context;
     private final DeliveryConfig config;
+    private final MemoryAccount memory;
     private final InstantSource clock;
     private final ReaderHomes homes;
     private final ConsumerGroups groups;
@@ -73,6 +75,7 @@ public final class Subscriptions {
             StateView state,
             DeliveryContext context,
             DeliveryConfig config,
+            MemoryAccount memory,
             GroupStarts starts,
             GroupAssigner assigner,
             ReaderHomes homes,
@@ -80,6 +83,7 @@ public final class Subscriptions {
         this.state = state;
         this.context = context;
         this.config = config;
+        this.memory = memory;
         this.clock = clock;
         this.homes = homes;
         this.groups = new ConsumerGroups(
@@ -124,6 +128,10 @@ public final class Subscriptions {
         Topic topic = state.requireTopic(request.topic());
         request.partition().ifPresent(partition -> Catalog.require(topic, partition));
         config.requireRoom(counter(request).get());
+        boolean readsAll = !request.hasGroup()
+                && request.partition().isEmpty()
+                && request.duty().equals(Duty.WHOLE);
+        ReaderMemory.requireRoom(memory, readsAll ? topic.partitions() : 1);
         return topic;
     }
 
@@ -168,7 +176,7 @@ public final class Subscriptions {
 
     private Subscription open(Live reader, Subscriber subscriber, Runnable onEnded) {
         Subscription[] opened = new Subscription[1];
-        opened[0] = new Subscription(subscriber, context, () -> {
+        opened[0] = new Subscription(subscriber, context, new ReaderMemory(memory), () -> {
             onEnded.run();
             forget(opened[0]);
         });
@@ -274,7 +282,7 @@ public final class Subscriptions {
 
     /** All that a group has committed is forgotten, and with it how it came to be. */
     public void groupDeleted(String group) {
-        groups.forgetSeeks(group);
+        groups.forget(group);
     }
 
     /**

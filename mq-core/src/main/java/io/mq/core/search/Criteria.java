@@ -4,6 +4,9 @@ import io.mq.batch.Record;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +22,8 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
 
     /** Bounds the work for each byte that is searched. */
     private static final int TEXT_CHARS_MAX = 256;
+
+    static final int PIECE_CHARS = 32 << 10;
 
     public Criteria {
         if (text.length() > TEXT_CHARS_MAX) {
@@ -53,8 +58,21 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
                 || record.headers().stream().anyMatch(header -> isIn(header.name()) || isIn(header.value()));
     }
 
+    /** Piece by piece, since a large payload as text and in lower case would take six times its size. */
     private boolean isIn(ByteBuffer bytes) {
-        return isIn(StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
+        ByteBuffer rest = bytes.duplicate();
+        CharBuffer piece = CharBuffer.allocate(Math.min(PIECE_CHARS, rest.remaining()));
+        String overlap = "";
+        while (rest.hasRemaining()) {
+            decoder.decode(rest, piece.clear(), true);
+            String content = overlap + folded(piece.flip().toString());
+            if (content.contains(text)) {
+                return true;
+            }
+            overlap = content.substring(Math.max(0, content.length() - text.length()));
+        }
+        return false;
     }
 
     private boolean isIn(String content) {

@@ -21,12 +21,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** What consumer groups have committed. Changed by the state's thread, read by any. */
 public final class GroupOffsets implements StatePart {
 
     public static final StateTable<GroupOffset.Key, GroupOffset> OFFSETS = new GroupOffsetRows();
+
+    /** An offset with its generation, its delivery counts and its row in the overview, but without its texts. */
+    private static final int OFFSET_BYTES = 400;
 
     private final Logs logs;
     private final GroupRecords records;
@@ -38,6 +42,8 @@ public final class GroupOffsets implements StatePart {
 
     /** Of partitions in which there is an offset. */
     private final Generations generations = new Generations();
+
+    private final AtomicLong heapBytes = new AtomicLong();
 
     GroupOffsets(Logs logs, GroupRecords records, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) {
         this.backlogs = backlogs;
@@ -62,6 +68,20 @@ public final class GroupOffsets implements StatePart {
 
     public boolean contains(String group) {
         return byGroup.containsKey(group);
+    }
+
+    /** About what all offsets take of the heap. */
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    /** The same for one offset. */
+    public static long heapBytes(String group, String metadata) {
+        return OFFSET_BYTES + group.length() + 2L * metadata.length();
+    }
+
+    private static long heapBytes(GroupOffset offset) {
+        return offset == null ? 0 : heapBytes(offset.group(), offset.metadata());
     }
 
     /** How many groups have committed something. */
@@ -152,6 +172,7 @@ public final class GroupOffsets implements StatePart {
     }
 
     private void forget(GroupOffset offset) {
+        heapBytes.addAndGet(-heapBytes(offset));
         changes.remove(offset.key());
         generations.forget(offset.key());
         backlogs.get().forget(new QueueId(offset.group(), offset.partition()));
@@ -172,7 +193,9 @@ public final class GroupOffsets implements StatePart {
     }
 
     private void put(GroupOffset offset) {
-        byGroup.computeIfAbsent(offset.group(), g -> new ConcurrentHashMap<>()).put(offset.partition(), offset);
+        GroupOffset replaced = byGroup.computeIfAbsent(offset.group(), g -> new ConcurrentHashMap<>())
+                .put(offset.partition(), offset);
+        heapBytes.addAndGet(heapBytes(offset) - heapBytes(replaced));
     }
 
     @Override
@@ -203,6 +226,7 @@ public final class GroupOffsets implements StatePart {
     @Override
     public void clear() {
         byGroup.clear();
+        heapBytes.set(0);
         generations.clear();
     }
 }

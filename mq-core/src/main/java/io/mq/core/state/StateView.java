@@ -180,6 +180,11 @@ public final class StateView {
         return records.settings(group).orElse(GroupSettings.DEFAULTS);
     }
 
+    /** Of all groups that were given any. */
+    public Stream<GroupSettings> groupSettings() {
+        return records.configured().stream().map(this::settings);
+    }
+
     public Filter filter(String group) {
         return records.filter(group);
     }

@@ -33,6 +33,9 @@ public final class BrokerFixture implements AutoCloseable {
 
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
+    /** Fixed, so that the limits of the memory shares do not depend on the machine. */
+    private static final long HEAP_BYTES = 1 << 30;
+
     private final Path root;
     private final Disk disk;
     private final Map<String, String> settings = new HashMap<>();
@@ -76,7 +79,8 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     BrokerConfig config() {
-        return BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))));
+        return BrokerConfig.from(
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))), HEAP_BYTES);
     }
 
     public Broker start() {

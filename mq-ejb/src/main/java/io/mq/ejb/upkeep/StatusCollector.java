@@ -9,6 +9,7 @@ import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.broker.TopicFigures;
 import io.mq.core.error.BrokerException;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -42,6 +43,7 @@ final class StatusCollector implements MultiCollector {
     public MetricSnapshots collect() {
         List<MetricSnapshot> all = new ArrayList<>();
         addNode(all);
+        addMemory(all);
         addTopics(all);
         addGroups(all);
         broker.status().cluster().ifPresent(cluster -> ClusterSnapshots.add(cluster, all));
@@ -93,6 +95,28 @@ final class StatusCollector implements MultiCollector {
         ForwardedFigures forwarded = status.figures().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests passed on to the leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of their messages, both ways.", forwarded.bytes()));
+    }
+
+    private void addMemory(List<MetricSnapshot> all) {
+        all.add(shareGauge("mq_memory_limit_bytes", "Limit of a share of the memory budget.", MemoryAccount::limit));
+        all.add(shareGauge("mq_memory_used_bytes", "Bytes charged to the share.", MemoryAccount::used));
+        CounterSnapshot.Builder refusals =
+                CounterSnapshot.builder().name("mq_memory_refusals").help("Work refused because the share was full.");
+        for (MemoryAccount account : broker.memory().accounts()) {
+            refusals.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                    .labels(Labels.of("share", account.share().label()))
+                    .value((double) account.refusals())
+                    .build());
+        }
+        all.add(refusals.build());
+    }
+
+    private GaugeSnapshot shareGauge(String name, String help, ToLongFunction<MemoryAccount> value) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        for (MemoryAccount account : broker.memory().accounts()) {
+            gauge.dataPoint(point(Labels.of("share", account.share().label()), (double) value.applyAsLong(account)));
+        }
+        return gauge.build();
     }
 
     private void addTopics(List<MetricSnapshot> all) {

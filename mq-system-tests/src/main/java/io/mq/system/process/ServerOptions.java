@@ -29,8 +29,12 @@ public record ServerOptions(
 
     private static final String JAR_PROPERTY = "mq.system.server-jar";
 
-    /** A system property with the options that {@code ./mq server} gives the virtual machine, or {@code @} and their file. */
+    /** A system property with the options that {@code ./mq server} gives the virtual machine, which may end with {@code @} and a file. */
     private static final String SHIPPED_PROPERTY = "mq.system.server-jvm";
+
+    /** Everything must hold on the smallest heap that mq supports, whatever the machine has. */
+    private static final List<String> SMALL_HEAP =
+            List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
 
     /** Speed and memory are not at stake as a rule, and with these a start takes a third of the processors' time. */
     private static final List<String> QUICK_START = List.of(
@@ -50,7 +54,7 @@ public record ServerOptions(
                 directory.toAbsolutePath(),
                 Map.of(),
                 List.of("--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0", "--data-dir", "data"),
-                Stream.concat(shipped().stream(), QUICK_START.stream()).toList(),
+                Stream.concat(onSmallHeap(shipped()), QUICK_START.stream()).toList(),
                 List.of());
     }
 
@@ -59,12 +63,23 @@ public record ServerOptions(
         return new ServerOptions(jar, directory, settings, arguments, shipped(), launcher);
     }
 
+    /** Options that replace the file, as MQ_JAVA_OPTS does, stay as they are. */
+    private static Stream<String> onSmallHeap(List<String> options) {
+        boolean hasFile = options.get(options.size() - 1).startsWith("@");
+        return Stream.concat(options.stream(), hasFile ? SMALL_HEAP.stream() : Stream.empty());
+    }
+
     private static List<String> shipped() {
         String options = System.getProperty(SHIPPED_PROPERTY, "-Xmx256m -XX:+UseSerialGC")
                 .trim();
-        // The file's name alone may have blanks in it.
-        boolean isFile = options.startsWith("@") && Files.exists(Path.of(options.substring(1)));
-        return isFile ? List.of(options) : List.of(options.split("\\s+"));
+        // A file comes last, and its name alone may have blanks in it.
+        int at = options.indexOf('@');
+        boolean isFile = at >= 0 && Files.exists(Path.of(options.substring(at + 1)));
+        Stream<String> words =
+                Stream.of(options.substring(0, isFile ? at : options.length()).split("\\s+"));
+        return Stream.concat(words, Stream.of(isFile ? options.substring(at) : ""))
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 
     /** With another version of the server. */

@@ -1,0 +1,171 @@
+package io.mq.core.broker;
+
+import io.mq.core.command.AlterTopicCommand;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.SeekCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateView;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Keeps topics, groups, offsets and producers within their memory share. Each has a limit on its count, but the counts
+ * multiply. A command is checked before it is journaled, so a node opens whatever it has stored, even beyond the share.
+ * Sizes are estimates from heap measurements.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class MetadataMemory {
+
+    private static final int TOPIC_BYTES = 1500;
+    private static final int PARTITION_BYTES = 1600;
+    private static final int GROUP_SETTINGS_BYTES = 600;
+
+    /** A filter is kept as text and as a parsed expression. */
+    private static final int FILTER_CHAR_BYTES = 20;
+
+    private static final int PRODUCER_BYTES = 200;
+    private static final int PRODUCER_PARTITION_BYTES = 400;
+
+    private final MemoryAccount account;
+
+    /** The part of the account that is stored. The rest is commands in flight, so that concurrent ones cannot all pass. */
+    private final AtomicLong storedBytes = new AtomicLong();
+
+    private final List<ShardState> shards;
+    private final StateView state;
+
+    MetadataMemory(List<ShardState> shards, MemoryAccount account) {
+        this.shards = shards;
+        this.state = new StateView(shards);
+        this.account = account;
+        measure();
+    }
+
+    /** Catches up with deletions and with what other nodes have added; to be called regularly. */
+    synchronized void measure() {
+        long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
+        for (ShardState shard : shards) {
+            bytes += shard.offsets().heapBytes()
+                    + (long) shard.producers().size() * PRODUCER_BYTES
+                    + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
+        }
+        bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
+        account.release(storedBytes.getAndSet(bytes) - bytes);
+    }
+
+    boolean isNearlyFull() {
+        return account.used() > nearlyAll();
+    }
+
+    private long nearlyAll() {
+        return account.limit() / 8 * 7;
+    }
+
+    /**
+     * Charges what a command will add to a shard. The caller must report it as {@link #answered}.
+     *
+     * @return the bytes charged; 0 for a command that adds nothing, which always passes
+     * @throws BrokerException {@link Reason#LIMIT_REACHED}
+     */
+    long admit(ShardState shard, Command<?> command) {
+        long producerBytes = producerGrowth(shard, command);
+        if (producerBytes > 0) {
+            // Producers cannot be deleted, so they must not take the last of the share.
+            return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
+        }
+        long bytes = growth(shard, command);
+        return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
+    }
+
+    void answered(long bytes, boolean isStored) {
+        if (isStored) {
+            storedBytes.addAndGet(bytes);
+        } else {
+            account.release(bytes);
+        }
+    }
+
+    private long acquire(long bytes, long limit, String advice) {
+        if (bytes <= limit && account.tryAcquire(bytes, limit)) {
+            return bytes;
+        }
+        measure();
+        if (bytes <= limit && account.tryAcquire(bytes, limit)) {
+            return bytes;
+        }
+        throw account.refusal(Reason.LIMIT_REACHED, advice);
+    }
+
+    private static long producerGrowth(ShardState shard, Command<?> command) {
+        if (command instanceof AppendCommand append) {
+            long producer = append.batch().producerId();
+            return producer == 0 || shard.producers().hasSequences(producer, append.partition())
+                    ? 0
+                    : PRODUCER_PARTITION_BYTES;
+        }
+        return command instanceof OpenProducerCommand open
+                        && shard.producers().find(open.producerId()).isEmpty()
+                ? PRODUCER_BYTES
+                : 0;
+    }
+
+    private long growth(ShardState shard, Command<?> command) {
+        if (command instanceof CommitOffsetCommand commit) {
+            return offsetGrowth(shard, commit.group(), commit.partition(), commit.metadata());
+        }
+        if (command instanceof SeekCommand seek) {
+            return seek.targets().stream()
+                    .mapToLong(target -> offsetGrowth(shard, seek.group(), target.partition(), ""))
+                    .sum();
+        }
+        if (command instanceof ConfigureGroupCommand group) {
+            return bytes(group.settings())
+                    - group.expected().map(MetadataMemory::bytes).orElse(0L);
+        }
+        if (command instanceof CreateTopicCommand create
+                && state.topic(create.name()).isEmpty()) {
+            return TOPIC_BYTES + (long) create.partitions() * PARTITION_BYTES;
+        }
+        if (command instanceof AlterTopicCommand alter) {
+            return state.topic(alter.topicId())
+                    .filter(topic -> alter.partitions() > topic.partitions())
+                    .map(topic -> (alter.partitions() - topic.partitions()) * bytesOfNewPartition(topic))
+                    .orElse(0L);
+        }
+        return 0;
+    }
+
+    private static long offsetGrowth(ShardState shard, String group, PartitionId partition, String metadata) {
+        return GroupOffsets.heapBytes(group, metadata)
+                - shard.offsets()
+                        .find(group, partition)
+                        .map(present -> GroupOffsets.heapBytes(group, present.metadata()))
+                        .orElse(0L);
+    }
+
+    /** Every group that reads the topic gets an offset in it. */
+    private long bytesOfNewPartition(Topic topic) {
+        return PARTITION_BYTES
+                + state.groups().stream()
+                        .filter(group -> state.offset(group, topic.partition(0)).isPresent())
+                        .mapToLong(group -> GroupOffsets.heapBytes(group, ""))
+                        .sum();
+    }
+
+    private static long bytes(GroupSettings settings) {
+        return GROUP_SETTINGS_BYTES + (long) settings.filter().length() * FILTER_CHAR_BYTES;
+    }
+}

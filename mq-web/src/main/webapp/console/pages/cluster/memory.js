@@ -1,0 +1,22 @@
+import { usePolled } from '../../api/polling.js';
+import { bytes, count } from '../../ui/format.js';
+import { html } from '../../ui/html.js';
+import { Card } from '../../ui/parts.js';
+import { figure, Table } from '../../ui/table.js';
+
+const COLUMNS = [
+  { label: 'Share', cell: share => share.name },
+  { label: 'Holds', look: 'minor', cell: share => share.content },
+  figure('Used', 'usedBytes', bytes),
+  figure('Limit', 'limitBytes', bytes),
+  figure('Refusals', 'refusals', count),
+];
+
+/** The memory budget of the node that serves the console. */
+export function Memory() {
+  const node = usePolled('node').data;
+  return node && html`
+    <${Card} title="Memory of ${node.nodeId}">
+      <${Table} label="Memory" columns=${COLUMNS} rows=${node.memory} />
+    <//>`;
+}
