@@ -75,8 +75,10 @@ groups:
 
       - alert: MqCertificateExpiring
         expr: >-
-          mq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
-          or mq_cluster_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          (mq_certificate_expiry_timestamp_seconds - time()
+          and mq_certificate_renewal_due_timestamp_seconds < time())
+          or (mq_cluster_certificate_expiry_timestamp_seconds - time()
+          and mq_cluster_certificate_renewal_due_timestamp_seconds < time())
         labels: {severity: warning}
         annotations:
           summary: A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}

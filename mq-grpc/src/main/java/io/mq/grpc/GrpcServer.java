@@ -11,6 +11,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
+import io.mq.core.session.Credentials;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
 import io.netty.channel.ChannelOption;
@@ -187,6 +188,7 @@ public final class GrpcServer implements Closeable {
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .maxInboundMessageSize(config.frameBytesMax())
+                .maxInboundMetadataSize(Credentials.HEADERS_BYTES_MAX)
                 .decompressorRegistry(Decompressors.ALL)
                 .maxConcurrentCallsPerConnection(config.callsPerConnectionMax())
                 .maxRstFramesPerWindow(

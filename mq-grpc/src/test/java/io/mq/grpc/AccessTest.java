@@ -406,7 +406,7 @@ class AccessTest {
         MethodDescriptor<?, ?> ping = AdminServiceGrpc.getPingMethod();
         Tail other = subscribe("admin");
 
-        assertThat(call(ping, "Bearer mq_" + "x".repeat(7_000))).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(call(ping, "Bearer mq_" + "x".repeat(36_000))).isEqualTo(Code.UNAUTHENTICATED);
         // HTTP/2 itself refuses headers beyond the size that the server has announced.
         assertThat(call(ping, "Bearer mq_" + "x".repeat(1 << 20))).isEqualTo(Code.INTERNAL);
 

@@ -77,6 +77,8 @@ final class ApplicationServer {
                 HTTP + "trace-enabled=true",
                 // A message's headers may come in the query, each byte as three characters.
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
+                // The default of 4 KiB is too small for a JWT with many groups.
+                HTTP + "http2-max-header-list-size-in-bytes=" + HTTP_HEAD_BYTES_MAX,
                 // The application answers /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
                 // All modules with beans say so. Without this, all libraries are searched for beans, a sixth of the

@@ -122,7 +122,7 @@ class CompressedBatchesIT {
                         .build());
     }
 
-    private static RecordBatch notCompressed(Compression codec) {
+    static RecordBatch notCompressed(Compression codec) {
         ByteString region = ByteString.copyFromUtf8("neither a block nor a frame");
         int uncompressedSize = 1000;
         CRC32C crc = new CRC32C();

@@ -25,6 +25,7 @@ import io.mq.system.process.Ports;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
+import io.mq.web.AccessMatrix;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -32,12 +33,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,11 +128,60 @@ class SecureIT {
                     change(server, administrator, "POST", "topics", "{'name':'orders'}");
                     assertCertificateSignsIn(server, options, administrator);
                     assertJwtSignsIn(server, sso, administrator);
+                } else {
+                    assertEveryCallIsAnsweredAsItsCallerMay(server, administrator);
+                    assertUnknownNameIsAWrongPassword(server, administrator);
                 }
             }
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
         }
+    }
+
+    private static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void assertEveryCallIsAnsweredAsItsCallerMay(ServerProcess server, Login administrator)
+            throws Exception {
+        change(server, administrator, "POST", "access/users", "{'name':'stranger','password':'right'}");
+        String stranger = basic("stranger", "right");
+        String admin = basic(
+                "admin", Files.readString(administrator.secret().orElseThrow()).strip());
+        List<String> invalid = List.of("Bearer mq_unknown", "Bearer a.b.c");
+        Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
+
+        AccessMatrix rest = new AccessMatrix(nobody.http(), server.httpUrl());
+        List<String> operations =
+                AccessMatrix.operations(get(server, administrator, "/openapi").body());
+        assertThat(operations).contains("POST /api/v1/topics");
+        for (String operation : operations) {
+            rest.assertAnswers(operation, invalid, stranger, admin);
+        }
+
+        change(server, administrator, "POST", "topics", "{'name':'orders'}");
+        ManagedChannel channel = nobody.channel(server.grpcAddress()).build();
+        try {
+            new GrpcAccessMatrix(channel).assertAnswers(invalid, stranger, admin);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Leaves this machine's address throttled. */
+    private void assertUnknownNameIsAWrongPassword(ServerProcess server, Login administrator) throws Exception {
+        Optional<Path> guess = Optional.of(directory.resolve("guess"));
+        Login known = new Login(administrator.authorities(), administrator.user(), guess);
+        Login unknown = new Login(administrator.authorities(), Optional.of("ghost"), guess);
+
+        assertThat(listTopics(server, unknown)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        HttpResponse<String> refusal = get(server, unknown, "/api/v1/topics");
+        assertThat(refusal.statusCode()).isEqualTo(401);
+        assertThat(refusal.body())
+                .isEqualTo(get(server, known, "/api/v1/topics").body());
+        await().atMost(SOON)
+                .until(() -> get(server, unknown, "/api/v1/topics").body().contains("too many wrong passwords"));
+        assertThat(server.errors()).doesNotContain("SEVERE", "identity store failed");
     }
 
     private static Status.Code reflect(ServerProcess server, Login login) {
@@ -171,9 +226,14 @@ class SecureIT {
     }
 
     private void assertJwtSignsIn(ServerProcess server, SingleSignOn sso, Login administrator) throws Exception {
+        String[] manyGroups = Stream.concat(
+                        Stream.of("viewer"), IntStream.range(0, 500).mapToObj(i -> new UUID(i, i).toString()))
+                .toArray(String[]::new);
         record Case(String what, String token, Status.Code grpc, int rest) {}
         for (Case each : List.of(
                 new Case("with a role", sso.token("zoe", "viewer"), Status.Code.OK, 200),
+                new Case("with 500 groups", sso.token("zoe", manyGroups), Status.Code.OK, 200),
+                new Case("with colons", sso.token("system:serviceaccount:shop:api", "viewer"), Status.Code.OK, 200),
                 new Case("without one", sso.token("zoe"), Status.Code.PERMISSION_DENIED, 403),
                 new Case("by another key", new SingleSignOn().token("zoe", "viewer"), Status.Code.UNAUTHENTICATED, 401),
                 new Case("of the administrator's name", sso.token("admin"), Status.Code.UNAUTHENTICATED, 401))) {

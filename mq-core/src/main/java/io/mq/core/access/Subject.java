@@ -39,17 +39,16 @@ public record Subject(Kind kind, String name) {
         if (!isValid) {
             throw BrokerException.of(
                     Reason.INVALID_NAME,
-                    "%s is not a valid name: use 1 to %d characters without ':', ',', '*' and '%%', and no blanks around them"
+                    "%s is not a valid name: use 1 to %d characters without ',', '*' and '%%', and no blanks around them"
                             .formatted(field, CHARS_MAX),
                     Map.of("field", field));
         }
         return composed;
     }
 
-    /** A colon ends the name where it comes with a password; the others have a meaning in rules. */
+    /** These have a meaning in rules and in lists of roles, or cannot be seen. */
     private static boolean isForbidden(int c) {
-        return c == ':'
-                || c == ','
+        return c == ','
                 || c == '*'
                 || c == '%'
                 || Character.getType(c) == Character.CONTROL

@@ -52,7 +52,7 @@ public final class JwtSettings {
             "mq.access.jwt.roles-claim",
             "text",
             "roles",
-            "name of a claim; with points between for one inside of others, such as realm_access.roles",
+            "name of a claim, which may be a URL, or a path with dots such as realm_access.roles",
             "The claim with the user's roles: a list, or words in a text.",
             JwtSettings::claim);
 

@@ -122,7 +122,7 @@ public final class AccessAdministration {
             throw BrokerException.of(
                     Reason.USER_EXISTS, "user '%s' exists already".formatted(valid), Map.of("name", valid));
         }
-        return hash(password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
+        return hash(valid, password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
     }
 
     /** Changes what is given, and leaves the rest. */
@@ -137,7 +137,7 @@ public final class AccessAdministration {
         String object =
                 validRoles.map(given -> before.withRoles(given).toString()).orElse("user " + name);
         // What is not given is not sent: this node may not know of its latest change.
-        return hash(password)
+        return hash(name, password)
                 .thenCompose(hash -> change(
                         "alter", object, () -> entries.put(User.change(name, hash, validRoles), Expected.SOMETHING)))
                 .thenApply(isNew -> requireUser(name));
@@ -159,7 +159,14 @@ public final class AccessAdministration {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private CompletableFuture<Optional<String>> hash(Optional<String> password) {
+    private CompletableFuture<Optional<String>> hash(String user, Optional<String> password) {
+        if (password.isPresent() && user.contains(":")) {
+            // Basic authentication ends the name at the first colon.
+            throw BrokerException.of(
+                    Reason.INVALID_NAME,
+                    "a user with a password cannot have ':' in the name; leave out the password, or choose another name",
+                    Map.of("field", "name"));
+        }
         return password.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : passwords.hash(password.get()).thenApply(Optional::of);

@@ -11,17 +11,14 @@ import java.util.Locale;
 /** The header {@code authorization}, read. Sources: RFC 7617 (Basic), RFC 6750 (Bearer). */
 sealed interface Authorization {
 
-    /** Larger than any token that single sign-ons make. */
-    int CHARS_MAX = 16_384;
-
     record Basic(String user, char[] password) implements Authorization {}
 
     record Bearer(String token) implements Authorization {}
 
     /** @throws BrokerException {@link Reason#UNAUTHENTICATED}, without a word of what the header has */
     static Authorization parse(String header) {
-        if (header.length() > CHARS_MAX) {
-            throw refused("has more than %d characters".formatted(CHARS_MAX));
+        if (header.length() > Credentials.AUTHORIZATION_CHARS_MAX) {
+            throw refused("has more than %d characters".formatted(Credentials.AUTHORIZATION_CHARS_MAX));
         }
         String trimmed = header.strip();
         int space = trimmed.indexOf(' ');

@@ -15,6 +15,12 @@ import java.util.Optional;
 public record Credentials(
         Optional<String> authorization, List<X509Certificate> certificates, String address, Optional<String> passedOn) {
 
+    /** Enough for a JWT with 600 group ids; Microsoft Entra puts at most 200 into a token. */
+    static final int AUTHORIZATION_CHARS_MAX = 32 << 10;
+
+    /** What an edge must accept of a call's headers, so that the longest credentials arrive. */
+    public static final int HEADERS_BYTES_MAX = AUTHORIZATION_CHARS_MAX + (8 << 10);
+
     public Credentials {
         certificates = List.copyOf(certificates);
     }

@@ -82,16 +82,25 @@ final class GroupAccess {
 
     /** Runs the alteration if the caller's permissions on the group's topics allow the change. */
     <T> CompletableFuture<T> whenAlterable(
-            String group, GroupSettings.Change change, Supplier<CompletableFuture<T>> alteration) {
+            String group,
+            GroupSettings.Change change,
+            List<String> addedTopics,
+            Supplier<CompletableFuture<T>> alteration) {
+        Supplier<CompletableFuture<T>> withinScope = () -> {
+            if (!change.filter().equals(Optional.of(""))) {
+                addedTopics.forEach(topic -> requireFilterCovers(group, topic));
+            }
+            return alteration.get();
+        };
         TopicScope own = grant.consumableTopics();
         if (own.coversEveryTopic()) {
             return change.filter().isEmpty()
-                    ? alteration.get()
+                    ? withinScope.get()
                     : alteration.get().thenCompose(result -> removeScope(group).thenApply(removed -> result));
         }
         return broker.caughtUp()
                 .thenCompose(upToDate -> requireAlterable(group, change) ? putScope(group, own) : done())
-                .thenCompose(stored -> alteration.get());
+                .thenCompose(stored -> withinScope.get());
     }
 
     /** @return whether the caller becomes the author of the group's filter */

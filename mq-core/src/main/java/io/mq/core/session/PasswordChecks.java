@@ -5,6 +5,8 @@ import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
  */
 final class PasswordChecks {
 
+    private static final Logger LOG = System.getLogger(PasswordChecks.class.getName());
+
     /** Worked off in about two seconds. */
     private static final int WAITING_MAX = 32;
 
@@ -44,6 +48,9 @@ final class PasswordChecks {
 
     /** A client that opens many calls at once has its password checked once, and does not fill the queue. */
     private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
+
+    /** So that an outage is logged once. */
+    private volatile boolean isStoreFailing;
 
     private record Attempt(String user, CharBuffer password, String address) {}
 
@@ -123,7 +130,7 @@ final class PasswordChecks {
     private Optional<Identity> find(String user, char[] password) {
         Optional<User> known = policy.user(user);
         if (known.isEmpty()) {
-            Optional<Identity> other = others.find(user, password);
+            Optional<Identity> other = findElsewhere(user, password);
             if (other.isEmpty()) {
                 // A quick refusal would tell a guesser which names exist.
                 Passwords.matchNobody(password);
@@ -138,6 +145,19 @@ final class PasswordChecks {
         return Passwords.matches(password, hash.get())
                 ? Optional.of(Identity.ofPassword(user, hash.get()))
                 : Optional.empty();
+    }
+
+    /** A failing store must look like a wrong password: another answer would reveal that mq does not know the name. */
+    private Optional<Identity> findElsewhere(String user, char[] password) {
+        try {
+            Optional<Identity> found = others.find(user, password);
+            isStoreFailing = false;
+            return found;
+        } catch (RuntimeException e) {
+            LOG.log(isStoreFailing ? Level.DEBUG : Level.WARNING, "An identity store failed; its users are refused", e);
+            isStoreFailing = true;
+            return Optional.empty();
+        }
     }
 
     private static BrokerException wrong() {

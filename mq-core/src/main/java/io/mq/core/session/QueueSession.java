@@ -76,19 +76,24 @@ public final class QueueSession {
         return broker.isQueueGroup(group);
     }
 
-    /** Of a group of either kind. Adding a topic needs the same permission on it as a first receive. */
+    /** Of a group of either kind. Adding a topic needs the same permission on it as a first receive or a seek. */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
-        topics.forEach(topic -> grant.require(Operation.CONSUME, Kind.TOPIC, topic));
-        if (!grant.allows(Operation.SEEK, Kind.GROUP, group)) {
+        boolean maySeek = grant.allows(Operation.SEEK, Kind.GROUP, group);
+        if (!maySeek) {
             grant.require(Operation.CONSUME, Kind.GROUP, group);
         }
-        if (change.filter().isEmpty()) {
-            topics.forEach(topic -> session.groupAccess().requireFilterCovers(group, topic));
+        for (String topic : topics) {
+            if (maySeek && change.filter().orElse("").isEmpty()) {
+                grant.requireSight(Kind.TOPIC, topic);
+            } else {
+                grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+            }
         }
         return session.groupAccess()
                 .whenAlterable(
                         group,
                         change,
+                        topics,
                         () -> audited(
                                 "alter",
                                 group,
@@ -147,7 +152,6 @@ public final class QueueSession {
 
     /** As {@link QueueOperations#kept}. It names no group, so permission on the topic is enough. */
     public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))
                 .thenApply(page -> {
                     page.messages()

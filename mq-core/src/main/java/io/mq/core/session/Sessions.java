@@ -157,7 +157,8 @@ public final class Sessions {
     }
 
     /**
-     * Signs a caller in. The session is there at once, but for a password that has not been seen for a while.
+     * Signs a caller in. The session is there at once, except for a password that has not been seen for a while and a JWT with
+     * an unknown key.
      *
      * @return fails with {@link Reason#UNAUTHENTICATED} where the credentials are wrong, or {@link Reason#BROKER_BUSY}
      *     where too many are
@@ -249,19 +250,20 @@ public final class Sessions {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        Authorization authorization = Authorization.parse(header);
-        if (authorization instanceof Authorization.Bearer bearer) {
-            Identity identity = ofToken(bearer.token());
+        return verify(Authorization.parse(header), credentials.address()).thenApply(identity -> {
             knownHeaders.add(header, identity);
-            return CompletableFuture.completedFuture(identity);
+            return identity;
+        });
+    }
+
+    private CompletableFuture<Identity> verify(Authorization authorization, String address) {
+        if (authorization instanceof Authorization.Basic basic) {
+            return passwords.check(basic.user(), basic.password(), address);
         }
-        Authorization.Basic basic = (Authorization.Basic) authorization;
-        return passwords
-                .check(basic.user(), basic.password(), credentials.address())
-                .thenApply(identity -> {
-                    knownHeaders.add(header, identity);
-                    return identity;
-                });
+        String token = ((Authorization.Bearer) authorization).token();
+        return token.startsWith(AccessToken.PREFIX)
+                ? CompletableFuture.completedFuture(ofToken(token))
+                : others.verify(token);
     }
 
     private boolean isGood(Identity identity) {
@@ -269,9 +271,6 @@ public final class Sessions {
     }
 
     private Identity ofToken(String token) {
-        if (!token.startsWith(AccessToken.PREFIX)) {
-            return others.verify(token);
-        }
         return policy.tokenByHash(AccessToken.hash(token))
                 .map(found -> Identity.ofToken(found))
                 .filter(this::isGood)

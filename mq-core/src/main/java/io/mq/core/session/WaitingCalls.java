@@ -17,7 +17,7 @@ final class WaitingCalls {
     private final Map<CompletableFuture<?>, Runnable> checks = new ConcurrentHashMap<>();
 
     /**
-     * Returns the call's result if the check still passes when it arrives. Cancelling the returned future cancels the call.
+     * Returns the call's result if the check still passes when it arrives. If the returned future is cancelled or fails, so does the call.
      *
      * @param check throws a {@link BrokerException} if the caller may not have the result
      * @param discard receives a result that the caller does not get
@@ -27,7 +27,9 @@ final class WaitingCalls {
         checks.put(answer, check);
         var whenAnswered = answer.whenComplete((result, failure) -> {
             checks.remove(answer);
-            call.cancel(false);
+            if (failure != null) {
+                call.completeExceptionally(failure);
+            }
         });
         var whenDone = call.whenComplete((result, failure) -> {
             if (failure != null) {

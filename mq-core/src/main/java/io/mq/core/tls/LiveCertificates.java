@@ -5,10 +5,10 @@ import io.mq.core.error.StartupException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +29,17 @@ public final class LiveCertificates {
 
     private static final Logger LOG = System.getLogger(LiveCertificates.class.getName());
 
-    /** Time enough to have a new certificate made. */
-    private static final Duration NOTICE = Duration.ofDays(21);
+    /** Time enough to have a new certificate made by hand. */
+    private static final Duration NOTICE_MAX = Duration.ofDays(21);
 
-    private static final Duration REMINDER = Duration.ofDays(1);
+    /** Automatic renewal usually happens with a third of the lifetime left, so with a quarter left it is overdue. */
+    private static final int LIFETIME_PER_NOTICE = 4;
+
+    /** Once a day with the longest notice. */
+    private static final int REMINDERS = 21;
+
+    /** A new certificate that starts within this time comes from an issuer whose clock is ahead, which is no problem. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
     private final String setting;
     private final Supplier<Optional<Contents>> changes;
@@ -46,6 +53,9 @@ public final class LiveCertificates {
     /** Why the newest files are not used; empty where they are. */
     private volatile Optional<String> refusal = Optional.empty();
 
+    /** Guarded by {@code this}. New contents that are not valid yet; null if there are none. */
+    private Contents pending;
+
     /** Guarded by {@code this}. */
     private Instant reminded = Instant.EPOCH;
 
@@ -58,6 +68,21 @@ public final class LiveCertificates {
                     .map(certificate -> certificate.getNotAfter().toInstant())
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
+        }
+
+        /** From when on the first of the certificates is reported as expiring. */
+        Instant renewalDue() {
+            return identity.chain().stream()
+                    .map(Contents::renewalDue)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+
+        private static Instant renewalDue(X509Certificate certificate) {
+            Instant end = certificate.getNotAfter().toInstant();
+            Duration notice = Duration.between(certificate.getNotBefore().toInstant(), end)
+                    .dividedBy(LIFETIME_PER_NOTICE);
+            return end.minus(notice.compareTo(NOTICE_MAX) < 0 ? notice : NOTICE_MAX);
         }
 
         boolean isValidAt(Instant time) {
@@ -93,10 +118,15 @@ public final class LiveCertificates {
         try {
             changes.get().ifPresent(next -> renew(next, now));
         } catch (StartupException e) {
+            pending = null;
             refusal = Optional.of(e.getMessage());
             LOG.log(Level.WARNING, "The certificate of {0} stays the one that it was: {1}", setting, e.getMessage());
         }
-        if (isEndNear(now) && now.isAfter(reminded.plus(REMINDER))) {
+        if (pending != null && pending.isValidAt(now)) {
+            renew(pending, now);
+        }
+        Duration reminder = Duration.between(renewalDue(), end()).dividedBy(REMINDERS);
+        if (isEndNear(now) && now.isAfter(reminded.plus(reminder))) {
             reminded = now;
             LOG.log(
                     Level.WARNING,
@@ -108,15 +138,23 @@ public final class LiveCertificates {
 
     private void renew(Contents next, Instant now) {
         if (contents.isValidAt(now) && !next.isValidAt(now)) {
-            refusal = Optional.of(
-                    "the new certificate of %s is valid from %s to %s, and the one before it is in use on; put one there that is valid now"
-                            .formatted(
-                                    setting,
-                                    next.identity.chain().get(0).getNotBefore().toInstant(),
-                                    next.end()));
-            LOG.log(Level.WARNING, refusal.get());
+            pending = next;
+            refusal = next.isValidAt(now.plus(CLOCK_SKEW_MAX))
+                    ? Optional.empty()
+                    : Optional.of(
+                            "the new certificate of %s is valid from %s to %s; the previous one stays in use while it is not valid"
+                                    .formatted(
+                                            setting,
+                                            next.identity
+                                                    .chain()
+                                                    .get(0)
+                                                    .getNotBefore()
+                                                    .toInstant(),
+                                            next.end()));
+            refusal.ifPresent(text -> LOG.log(Level.WARNING, text));
             return;
         }
+        pending = null;
         contents = next;
         keyManager.renew(next.identity.keyManager());
         trustManager.renew(List.of(next.authorities.trustManager()));
@@ -126,7 +164,7 @@ public final class LiveCertificates {
     }
 
     private boolean isEndNear(Instant now) {
-        return now.plus(NOTICE).isAfter(end());
+        return now.isAfter(renewalDue());
     }
 
     /** What somebody has to see to soon, in a sentence. */
@@ -136,9 +174,21 @@ public final class LiveCertificates {
         }
         Instant now = clock.instant();
         return isEndNear(now)
-                ? Optional.of("the certificate of %s expires in %d days, at %s; put a new one into the file"
-                        .formatted(setting, Math.max(0, now.until(end(), ChronoUnit.DAYS)), end()))
+                ? Optional.of("the certificate of %s expires in %s, at %s; put a new one into the file"
+                        .formatted(setting, shown(Duration.between(now, end())), end()))
                 : Optional.empty();
+    }
+
+    private static String shown(Duration left) {
+        if (left.toDays() > 1) {
+            return left.toDays() + " days";
+        }
+        return left.toHours() > 1 ? left.toHours() + " hours" : Math.max(0, left.toMinutes()) + " minutes";
+    }
+
+    /** From when on the log and health report the expiry: three weeks before it, or a quarter of the lifetime if that is less. */
+    public Instant renewalDue() {
+        return contents.renewalDue();
     }
 
     /** When the certificate expires, or one that vouches for it. */

@@ -160,7 +160,7 @@ class AccessPolicyTest {
 
     @Test
     void namesThatMeanSomethingElseAreRefused() {
-        for (String name : List.of("", " a", "a:b", "a,b", "a*", "%u", "a\nb", "a\u202eb", "x".repeat(201))) {
+        for (String name : List.of("", " a", "a,b", "a*", "%u", "a\nb", "a\u202eb", "x".repeat(201))) {
             assertThatThrownBy(() -> Subject.requireValidName("name", name)).isInstanceOf(BrokerException.class);
         }
         assertThat(Subject.requireValidName("name", "Jose\u0301 Müller@example.com"))

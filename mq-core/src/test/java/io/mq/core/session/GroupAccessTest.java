@@ -99,7 +99,7 @@ class GroupAccessTest extends SessionFixture {
     }
 
     @Test
-    void addingATopicNeedsConsumeOnItAndAFilterThatCoversIt() {
+    void addingATopicNeedsAPermissionOnItAndAFilterThatCoversIt() {
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", null, 3, "news", "payroll"));
         assertThat(admin.groups()).isEmpty();
 
@@ -107,6 +107,24 @@ class GroupAccessTest extends SessionFixture {
 
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(admin, "w", null, null, "payroll"));
         assertThat(admin.describeGroup("w").topics()).containsExactly("news");
+    }
+
+    @Test
+    void repeatingAFilterDoesNotExtendItToAnAddedTopic() {
+        Session lee = user("lee");
+        allow("lee", "consume topic:payroll");
+        assertRefused(Reason.PERMISSION_DENIED, () -> alter(lee, "w", null, 3, "payroll"));
+        allow("lee", "consume group:w");
+        alter(kim, "w", "FALSE", 3, "news");
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> alter(lee, "w", "FALSE", 3, "payroll"));
+    }
+
+    @Test
+    void operatorCreatesAGroupWithItsTopics() {
+        alter(operator, "w", null, 3, "payroll");
+
+        assertThat(admin.describeGroup("w").topics()).containsExactly("payroll");
     }
 
     @Test

@@ -692,16 +692,47 @@ class SessionsTest {
         assertRefused(Reason.UNAUTHENTICATED, bob::topics);
     }
 
+    @Test
+    void unknownNameIsRefusedAndThrottledWhileAnIdentityStoreFails() {
+        sessions = sessions(SignIn.REQUIRED, new TrustingUsers() {
+            @Override
+            public Optional<Identity> find(String user, char[] password) {
+                throw new IllegalStateException("the directory is down");
+            }
+        });
+
+        guess("ghost", 6);
+
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("ghost", "wrong")));
+    }
+
+    @Test
+    void nameWithColonsHasRulesButNoPassword() {
+        String name = "system:serviceaccount:shop:worker";
+        sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
+        AccessAdministration access = administration();
+        assertRefused(Reason.INVALID_NAME, () -> access.createUser(name, Optional.of("secret"), Set.of()));
+        access.createUser(name, Optional.empty(), Set.of("read:orders")).join();
+        assertRefused(Reason.INVALID_NAME, () -> access.alterUser(name, Optional.of("secret"), Optional.empty()));
+
+        access.addRule(true, Subject.user(name), Permission.parse("consume topic:orders"))
+                .join();
+        access.addRule(true, Subject.role("read:orders"), Permission.parse("consume topic:other"))
+                .join();
+
+        assertThat(signIn("Bearer " + name).topics()).hasSize(2);
+    }
+
     /** Takes a token for a name, and knows names in any case. */
-    private static final class TrustingUsers implements OtherUsers {
+    private static class TrustingUsers implements OtherUsers {
         @Override
         public Optional<Identity> find(String user, char[] password) {
-            return Optional.of(verify(user.toLowerCase(Locale.ROOT)));
+            return Optional.of(verify(user.toLowerCase(Locale.ROOT)).join());
         }
 
         @Override
-        public Identity verify(String token) {
-            return Identity.ofName(token, Set.of("staff"), START.plusSeconds(60));
+        public CompletableFuture<Identity> verify(String token) {
+            return CompletableFuture.completedFuture(Identity.ofName(token, Set.of("staff"), START.plusSeconds(60)));
         }
     }
 

@@ -172,8 +172,7 @@ class ClientFilesTest {
         X509Certificate[] chain =
                 live.keyManager().getCertificateChain(live.keyManager().chooseEngineServerAlias("RSA", null, null));
         assertThat(chain[0].getSubjectX500Principal().getName()).isEqualTo("CN=rsa");
-        // It was made for two days.
-        assertThat(live.problem()).hasValueSatisfying(text -> assertThat(text).contains("expires in 1 days"));
+        assertThat(live.problem()).isEmpty();
     }
 
     private static void copy(String from, String to) throws IOException {

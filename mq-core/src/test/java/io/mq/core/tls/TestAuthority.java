@@ -52,6 +52,11 @@ public final class TestAuthority {
     }
 
     private void generate(String alias, String... more) throws Exception {
+        keytool(file("all.p12"), alias, more);
+    }
+
+    /** Adds a key with a certificate for two days, unless the further arguments say otherwise. */
+    static void keytool(Path keystore, String alias, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair",
@@ -61,13 +66,14 @@ public final class TestAuthority {
                 "EC",
                 "-dname",
                 "CN=" + alias,
-                "-validity",
-                "2",
                 "-keystore",
-                file("all.p12").toString(),
+                keystore.toString(),
                 "-storepass",
                 PASSWORD));
         command.addAll(List.of(more));
+        if (!command.contains("-validity")) {
+            command.addAll(List.of("-validity", "2"));
+        }
         Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(keytool.waitFor()).as(output).isZero();

@@ -6,15 +6,10 @@ import io.mq.core.config.Setting;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 
-/**
- * Whose tokens are taken, and what is in them.
- *
- * @param rolesClaim the names that lead to it
- */
-record JwtConfig(URI keys, String issuer, String audience, String userClaim, List<String> rolesClaim) {
+/** Whose tokens are taken, and what is in them. */
+record JwtConfig(URI keys, String issuer, String audience, String userClaim, String rolesClaim) {
 
     /**
      * Empty where nobody signs in by JWT.
@@ -29,7 +24,7 @@ record JwtConfig(URI keys, String issuer, String audience, String userClaim, Lis
                         needed(configuration, JwtSettings.ISSUER),
                         needed(configuration, JwtSettings.AUDIENCE),
                         configuration.get(JwtSettings.USER_CLAIM),
-                        List.of(configuration.get(JwtSettings.ROLES_CLAIM).split("\\."))));
+                        configuration.get(JwtSettings.ROLES_CLAIM)));
     }
 
     private static String needed(Configuration configuration, Setting<String> setting) {

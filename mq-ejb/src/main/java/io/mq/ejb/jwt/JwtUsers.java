@@ -1,7 +1,6 @@
 package io.mq.ejb.jwt;
 
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.mq.core.access.Subject;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -34,17 +34,20 @@ public final class JwtUsers implements OtherUsers, Closeable {
     /** How far the clocks of the single sign-on and of this node may be apart. */
     private static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(30);
 
-    private static final Duration KEYS_ARE_READ = Duration.ofSeconds(1);
+    /** Shorter than the 10 s for which a REST request waits for its sign-in. */
+    private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration KEYS_RELOAD_INTERVAL = Duration.ofSeconds(2);
 
     private final JwtConfig config;
-    private final KeySource source;
+    private final ProviderKeys keys;
     private final OtherUsers passwords;
     private final InstantSource clock;
 
-    /** @param source closed with this */
-    JwtUsers(JwtConfig config, KeySource source, OtherUsers passwords, InstantSource clock) {
+    /** @param keys closed with this */
+    JwtUsers(JwtConfig config, ProviderKeys keys, OtherUsers passwords, InstantSource clock) {
         this.config = config;
-        this.source = source;
+        this.keys = keys;
         this.passwords = passwords;
         this.clock = clock;
     }
@@ -56,12 +59,16 @@ public final class JwtUsers implements OtherUsers, Closeable {
      */
     public static Optional<JwtUsers> from(Configuration configuration, OtherUsers passwords) {
         return JwtConfig.from(configuration)
-                .map(config -> new JwtUsers(config, KeySource.start(config.keys()), passwords, InstantSource.system()));
+                .map(config -> new JwtUsers(
+                        config,
+                        ProviderKeys.start(config.keys(), KEYS_TIMEOUT, KEYS_RELOAD_INTERVAL),
+                        passwords,
+                        InstantSource.system()));
     }
 
     /** What keeps users out, for people; empty while all is well. */
     public List<String> problems() {
-        return source.problems();
+        return keys.problems();
     }
 
     @Override
@@ -70,31 +77,43 @@ public final class JwtUsers implements OtherUsers, Closeable {
     }
 
     @Override
-    public Identity verify(String token) {
+    public CompletableFuture<Identity> verify(String token) {
         try {
             // Refuses a token without a signature ("alg": "none").
             SignedJWT jwt = SignedJWT.parse(token);
-            if (!jwt.verify(SigningKeys.verifier(key(jwt)))) {
-                throw refused("has a signature that is not by its key");
+            SigningKeys known = keys.current();
+            if (known.verify(jwt)) {
+                return CompletableFuture.completedFuture(identity(jwt.getJWTClaimsSet()));
+            }
+            if (jwt.getHeader().getKeyID() != null
+                    && !known.candidates(jwt.getHeader()).isEmpty()) {
+                throw notSignedBy(known, jwt);
+            }
+            return keys.reload().thenApply(reloaded -> verify(jwt, reloaded));
+        } catch (ParseException | JOSEException | IllegalArgumentException e) {
+            throw malformed();
+        }
+    }
+
+    private Identity verify(SignedJWT jwt, SigningKeys reloaded) {
+        try {
+            if (!reloaded.verify(jwt)) {
+                throw notSignedBy(reloaded, jwt);
             }
             return identity(jwt.getJWTClaimsSet());
         } catch (ParseException | JOSEException | IllegalArgumentException e) {
-            throw refused("is neither one of mq's own nor a signed JWT");
+            throw malformed();
         }
     }
 
-    private JWK key(SignedJWT jwt) {
-        Optional<JWK> known = source.keys().find(jwt.getHeader());
-        if (known.isEmpty() && source.readSoon()) {
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY, "the token's key is not known yet and is being looked for; call again")
-                    .retryAfter(KEYS_ARE_READ);
-        }
-        return known.orElseThrow(
-                () -> refused("is signed by a key, or in a way, that its single sign-on does not have"));
+    private static BrokerException notSignedBy(SigningKeys keys, SignedJWT jwt) {
+        return refused(
+                keys.candidates(jwt.getHeader()).isEmpty()
+                        ? "is signed by a key, or in a way, that its single sign-on does not have"
+                        : "has a signature that is not by its key");
     }
 
-    private Identity identity(JWTClaimsSet claims) throws ParseException {
+    private Identity identity(JWTClaimsSet claims) {
         if (!config.issuer().equals(claims.getIssuer())) {
             throw refused("is not by the issuer that mq.access.jwt.issuer names");
         }
@@ -116,9 +135,8 @@ public final class JwtUsers implements OtherUsers, Closeable {
         return Identity.ofName(user(claims), roles(claims), end);
     }
 
-    private String user(JWTClaimsSet claims) throws ParseException {
-        String name = claims.getStringClaim(config.userClaim());
-        if (name == null) {
+    private String user(JWTClaimsSet claims) {
+        if (!(claim(claims.getClaims(), config.userClaim()) instanceof String name)) {
             throw refused("has no user (claim %s)".formatted(config.userClaim()));
         }
         try {
@@ -130,10 +148,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
 
     /** Names that no role can have count for nothing. */
     private Set<String> roles(JWTClaimsSet claims) {
-        Object found = claims.getClaims();
-        for (String name : config.rolesClaim()) {
-            found = found instanceof Map<?, ?> members ? members.get(name) : null;
-        }
+        Object found = claim(claims.getClaims(), config.rolesClaim());
         Stream<?> names = found instanceof Collection<?> list
                 ? list.stream()
                 : found instanceof String words ? Stream.of(words.trim().split("\\s+")) : Stream.empty();
@@ -149,6 +164,24 @@ public final class JwtUsers implements OtherUsers, Closeable {
         return roles;
     }
 
+    /**
+     * Finds a claim; null if there is none. A dot either belongs to a name, as in {@code https://example.com/roles}, or leads
+     * into a nested object, as in {@code realm_access.roles}. The longest name is tried first.
+     */
+    private static Object claim(Map<?, ?> claims, String path) {
+        Object found = claims.get(path);
+        for (int dot = path.lastIndexOf('.'); found == null && dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+                found = claim(nested, path.substring(dot + 1));
+            }
+        }
+        return found;
+    }
+
+    private static BrokerException malformed() {
+        return refused("is neither one of mq's own nor a signed JWT");
+    }
+
     /** Without a word of what the token has. */
     private static BrokerException refused(String text) {
         return BrokerException.of(Reason.UNAUTHENTICATED, "the token " + text);
@@ -156,6 +189,6 @@ public final class JwtUsers implements OtherUsers, Closeable {
 
     @Override
     public void close() {
-        source.close();
+        keys.close();
     }
 }

@@ -12,9 +12,8 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
-import java.text.ParseException;
+import com.nimbusds.jwt.SignedJWT;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The public keys of a single sign-on. Each is good for the algorithms of its own kind alone, whatever a token says: a public
@@ -27,24 +26,29 @@ record SigningKeys(List<JWK> keys) {
 
     static final SigningKeys NONE = new SigningKeys(List.of());
 
-    /**
-     * @param text a JWK set (RFC 7517); keys in it that are good for no signature are left out
-     * @throws ParseException where it is none
-     */
-    static SigningKeys parse(String text) throws ParseException {
-        return new SigningKeys(JWKSet.parse(text).getKeys().stream()
+    /** Leaves out keys that are not for signatures, or too weak. */
+    static SigningKeys of(JWKSet set) {
+        return new SigningKeys(set.getKeys().stream()
                 .filter(key -> key.getKeyUse() == null || key.getKeyUse().equals(KeyUse.SIGNATURE))
                 .filter(key -> key instanceof ECKey || key instanceof RSAKey rsa && rsa.size() >= RSA_BITS_MIN)
                 .toList());
     }
 
-    /** The key that the header names, or the only one that is good for its algorithm where it names none. */
-    Optional<JWK> find(JWSHeader header) {
-        List<JWK> found = keys.stream()
+    /** The key that the header names, or all keys for its algorithm if it names none. */
+    List<JWK> candidates(JWSHeader header) {
+        return keys.stream()
                 .filter(key -> isGoodFor(key, header.getAlgorithm()))
                 .filter(key -> header.getKeyID() == null || header.getKeyID().equals(key.getKeyID()))
                 .toList();
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    }
+
+    boolean verify(SignedJWT jwt) throws JOSEException {
+        for (JWK key : candidates(jwt.getHeader())) {
+            if (jwt.verify(verifier(key))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isGoodFor(JWK key, JWSAlgorithm algorithm) {
@@ -63,7 +67,7 @@ record SigningKeys(List<JWK> keys) {
         }
     }
 
-    static JWSVerifier verifier(JWK key) throws JOSEException {
+    private static JWSVerifier verifier(JWK key) throws JOSEException {
         return key instanceof RSAKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier(key.toECKey());
     }
 }

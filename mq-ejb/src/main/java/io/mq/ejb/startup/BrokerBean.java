@@ -42,7 +42,6 @@ import jakarta.ejb.TransactionManagementType;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
-import jakarta.security.enterprise.identitystore.IdentityStoreHandler;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -65,9 +64,9 @@ public class BrokerBean {
 
     private static final Logger LOG = System.getLogger(BrokerBean.class.getName());
 
-    /** There is one where the application has identity stores. */
+    /** For the application's identity stores, if it has any. */
     @Inject
-    private Instance<IdentityStoreHandler> identityStores;
+    private Instance<Object> beans;
 
     private Configuration configuration;
     private NodeTls tls;
@@ -113,7 +112,7 @@ public class BrokerBean {
                     SessionPlatform.real());
             FirstAdministrator.admit(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
             metrics.addSignInsOf(sessions);
-            tls.forClients().ifPresent(metrics::addExpiryOf);
+            metrics.addCertificatesOf(tls);
         } catch (StartupException e) {
             StartupReport.failed(e);
             throw e;
@@ -144,9 +143,7 @@ public class BrokerBean {
     }
 
     private OtherUsers containerUsers() {
-        return identityStores.isResolvable()
-                ? new ContainerUsers(identityStores.get(), InstantSource.system())
-                : OtherUsers.NONE;
+        return ContainerUsers.lookUp(beans, InstantSource.system());
     }
 
     private Audit audit() {

@@ -7,7 +7,7 @@ import io.mq.core.session.Account;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.SignInFigures;
 import io.mq.core.session.Usage;
-import io.mq.core.tls.LiveCertificates;
+import io.mq.core.tls.NodeTls;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -15,8 +15,10 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Measures what the broker does as it does it. What can be asked for later is {@link StatusCollector}'s. */
 public final class BrokerMetrics implements BrokerListener {
@@ -82,12 +84,30 @@ public final class BrokerMetrics implements BrokerListener {
         registry.register(new StatusCollector(broker));
     }
 
-    /** Adds when the certificate that clients see expires. */
-    public void addExpiryOf(LiveCertificates certificates) {
+    /** Adds when the certificates expire and are due for renewal. The cluster reports its certificate's expiry itself. */
+    public void addCertificatesOf(NodeTls tls) {
+        tls.forClients().ifPresent(shown -> {
+            timestamp(
+                    "mq_certificate_expiry_timestamp_seconds",
+                    "When the certificate that clients see expires.",
+                    shown::end);
+            timestamp(
+                    "mq_certificate_renewal_due_timestamp_seconds",
+                    "When the certificate that clients see is due for renewal.",
+                    shown::renewalDue);
+        });
+        tls.forNodes()
+                .ifPresent(shown -> timestamp(
+                        "mq_cluster_certificate_renewal_due_timestamp_seconds",
+                        "When the certificate that other nodes see is due for renewal.",
+                        shown::renewalDue));
+    }
+
+    private void timestamp(String name, String help, Supplier<Instant> time) {
         GaugeWithCallback.builder()
-                .name("mq_certificate_expiry_timestamp_seconds")
-                .help("When the certificate that clients see expires.")
-                .callback(gauge -> gauge.call(certificates.end().getEpochSecond()))
+                .name(name)
+                .help(help)
+                .callback(gauge -> gauge.call(time.get().getEpochSecond()))
                 .register(registry);
     }
 

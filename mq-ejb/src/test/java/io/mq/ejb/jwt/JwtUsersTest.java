@@ -1,22 +1,28 @@
 package io.mq.ejb.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Caller;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.session.Identity;
 import io.mq.core.session.OtherUsers;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKey;
@@ -69,11 +75,20 @@ class JwtUsersTest {
     void start() throws Exception {
         file = directory.resolve("keys.json");
         publish(rsa);
-        JwtConfig config = new JwtConfig(
-                file.toUri(), "https://sso", "mq", "preferred_username", List.of("realm_access", "roles"));
-        KeySource source = KeySource.start(config.keys());
-        users = new JwtUsers(config, source, OtherUsers.NONE, () -> NOW);
-        await().until(() -> !source.keys().keys().isEmpty());
+        use(file.toUri(), "realm_access.roles");
+    }
+
+    private void use(URI keys, String rolesClaim) {
+        if (users != null) {
+            users.close();
+        }
+        ProviderKeys source = ProviderKeys.start(keys, Duration.ofSeconds(2), Duration.ofMillis(50));
+        users = new JwtUsers(
+                new JwtConfig(keys, "https://sso", "mq", "preferred_username", rolesClaim),
+                source,
+                OtherUsers.NONE,
+                () -> NOW);
+        await().until(() -> !source.current().keys().isEmpty());
     }
 
     @AfterEach
@@ -91,7 +106,8 @@ class JwtUsersTest {
         claims.setAudience("others", "mq");
         claims.setExpirationTime(NumericDate.fromSeconds(NOW.getEpochSecond() + 60));
         claims.setClaim("preferred_username", "zoë");
-        claims.setClaim("realm_access", Map.of("roles", List.of("publisher", "consumer", "not:one", "*")));
+        claims.setClaim(
+                "realm_access", Map.of("roles", List.of("publisher", "consumer", "read:orders", "not,one", "*")));
         return claims;
     }
 
@@ -116,17 +132,15 @@ class JwtUsersTest {
     }
 
     private Caller caller(String token) {
-        return users.verify(token).caller(new AccessPolicy(), NOW).orElseThrow();
+        return users.verify(token).join().caller(new AccessPolicy(), NOW).orElseThrow();
     }
 
-    /** The first token with a key that nobody knows is not refused for good. */
-    private void assertHasKeysLookedFor(String token) {
-        BrokerException refusal = catchThrowableOfType(BrokerException.class, () -> users.verify(token));
-        assertThat(refusal.reason()).isEqualTo(Reason.BROKER_BUSY);
+    private BrokerException refusalOf(String token) {
+        return (BrokerException) Failures.cause(catchThrowable(() -> caller(token)));
     }
 
     private void assertRefused(String token, String text) {
-        BrokerException refusal = catchThrowableOfType(BrokerException.class, () -> users.verify(token));
+        BrokerException refusal = refusalOf(token);
         assertThat(refusal.reason()).isEqualTo(Reason.UNAUTHENTICATED);
         assertThat(refusal).hasMessageContaining(text).hasMessageNotContaining(token);
     }
@@ -136,7 +150,86 @@ class JwtUsersTest {
         Caller caller = caller(token(rsa, claims -> {}));
 
         assertThat(caller.name()).isEqualTo("zoë");
-        assertThat(caller.roles()).containsExactlyInAnyOrder("publisher", "consumer");
+        assertThat(caller.roles()).containsExactlyInAnyOrder("publisher", "consumer", "read:orders");
+    }
+
+    @Test
+    void dotsMayBelongToTheNameOfAClaim() throws Exception {
+        String token = token(rsa, claims -> {
+            claims.setStringListClaim("https://example.com/roles", "viewer");
+            claims.setClaim("kubernetes.io", Map.of("namespace", "shop"));
+        });
+
+        use(file.toUri(), "https://example.com/roles");
+        assertThat(caller(token).roles()).containsExactly("viewer");
+        use(file.toUri(), "kubernetes.io.namespace");
+        assertThat(caller(token).roles()).containsExactly("shop");
+    }
+
+    @Test
+    void serviceAccountHasColonsInItsName() throws Exception {
+        String name = "system:serviceaccount:shop:worker";
+
+        assertThat(caller(token(rsa, claims -> claims.setClaim("preferred_username", name)))
+                        .name())
+                .isEqualTo(name);
+    }
+
+    @Test
+    void tokenWithoutAKeyIdSurvivesARotation() throws Exception {
+        PublicJsonWebKey next = named("next", RsaJwkGenerator.generateJwk(2048));
+        publish(rsa, next);
+
+        assertThat(caller(sign(claims(), AlgorithmIdentifiers.RSA_USING_SHA256, next.getPrivateKey(), null))
+                        .name())
+                .isEqualTo("zoë");
+    }
+
+    @Test
+    void parallelCallsWithANewKeyShareOneLoad() throws Exception {
+        try (MockProvider provider = new MockProvider(file)) {
+            use(provider.uri(), "roles");
+            publish(rsa, ec);
+            String token = token(ec, claims -> {});
+            CompletableFuture<Void> resume = provider.stall();
+
+            var calls = Stream.generate(() -> users.verify(token)).limit(8).toList();
+            assertThat(caller(token(rsa, claims -> {})).name()).isEqualTo("zoë");
+            resume.complete(null);
+
+            assertThat(calls).allSatisfy(call -> assertThat(call.join()).isInstanceOf(Identity.Named.class));
+            assertThat(provider.requests()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void newKeyIsFoundAfterTokensWithUnknownKeys() throws Exception {
+        String token = token(ec, claims -> {});
+        for (int i = 0; i < 5; i++) {
+            assertRefused(token, "does not have");
+        }
+        publish(ec);
+
+        assertThat(caller(token).name()).isEqualTo("zoë");
+    }
+
+    @Test
+    void stalledOrOversizedResponseDoesNotEndTheRefresh() throws Exception {
+        try (MockProvider provider = new MockProvider(file)) {
+            use(provider.uri(), "roles");
+            String token = token(ec, claims -> {});
+            var neverResumed = provider.stall();
+            assertThat(refusalOf(token).reason()).isEqualTo(Reason.BROKER_BUSY);
+            assertThat(users.problems()).singleElement().asString().contains("no complete response");
+
+            Files.writeString(file, " ".repeat(2 << 20));
+            assertThat(refusalOf(token).reason()).isEqualTo(Reason.BROKER_BUSY);
+            assertThat(users.problems()).singleElement().asString().contains("more than 1048576 bytes");
+
+            publish(ec);
+            assertThat(caller(token).name()).isEqualTo("zoë");
+            assertThat(users.problems()).isEmpty();
+        }
     }
 
     @Test
@@ -177,7 +270,6 @@ class JwtUsersTest {
     @Test
     void tokenSignedWithThePublicKeyAsASecretIsRefused() throws Exception {
         HmacKey secret = new HmacKey(rsa.getPublicKey().getEncoded());
-        assertHasKeysLookedFor(sign(claims(), AlgorithmIdentifiers.HMAC_SHA256, secret, "rsa"));
 
         assertRefused(sign(claims(), AlgorithmIdentifiers.HMAC_SHA256, secret, "rsa"), "does not have");
     }
@@ -187,9 +279,7 @@ class JwtUsersTest {
         publish(ec, weak);
         String token = token(ec, claims -> {});
 
-        assertHasKeysLookedFor(token);
-        await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(caller(token).name()).isEqualTo("zoë"));
+        assertThat(caller(token).name()).isEqualTo("zoë");
 
         assertRefused(token(rsa, claims -> {}), "does not have");
         assertRefused(token(weak, claims -> {}), "does not have");
@@ -198,10 +288,8 @@ class JwtUsersTest {
     @Test
     void fileThatIsNoKeySetIsAProblemAndLeavesTheKeysBefore() throws Exception {
         Files.writeString(file, "<html>");
-        assertHasKeysLookedFor(token(ec, claims -> {}));
 
-        await().until(() -> !users.problems().isEmpty());
-
+        assertThat(refusalOf(token(ec, claims -> {})).reason()).isEqualTo(Reason.BROKER_BUSY);
         assertThat(users.problems())
                 .singleElement()
                 .asString()

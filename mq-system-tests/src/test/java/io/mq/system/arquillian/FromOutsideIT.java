@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeCallerRequest;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
@@ -93,17 +97,32 @@ class FromOutsideIT {
 
     @Test
     void userOfAnIdentityStoreHasItsGroupsAsRoles() throws Exception {
+        // First over gRPC, whose threads have none of the container's context.
+        Metadata carol = new Metadata();
+        carol.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic("carol:right"));
+        assertThat(AdminServiceGrpc.newBlockingStub(channel)
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(carol))
+                        .describeCaller(DescribeCallerRequest.getDefaultInstance())
+                        .getRolesList())
+                .containsExactly("viewer");
         assertThat(getAs("carol:right", "/api/v1/access/me").body()).contains("carol", "viewer");
         assertThat(getAs("carol:right", "/api/v1/cluster").statusCode()).isEqualTo(200);
         assertThat(getAs("carol:right", "/api/v1/access/users").statusCode()).isEqualTo(403);
         assertThat(getAs("carol:wrong", "/api/v1/access/me").statusCode()).isEqualTo(401);
+        assertThat(getAs("ghost:right", "/api/v1/access/me").statusCode()).isEqualTo(401);
+    }
+
+    private static String basic(String userAndPassword) {
+        return "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
     }
 
     private HttpResponse<String> getAs(String userAndPassword, String path) throws Exception {
-        String basic = "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
         URI uri = URI.create(MqServerContainer.server().httpUrl() + path);
         return http.send(
-                HttpRequest.newBuilder(uri).header("Authorization", basic).build(), BodyHandlers.ofString());
+                HttpRequest.newBuilder(uri)
+                        .header("Authorization", basic(userAndPassword))
+                        .build(),
+                BodyHandlers.ofString());
     }
 
     private HttpResponse<String> get(String path) throws Exception {

@@ -1,0 +1,165 @@
+package io.mq.ejb.jwt;
+
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSetBasedJWKSource;
+import com.nimbusds.jose.jwk.source.JWKSetCacheRefreshEvaluator;
+import com.nimbusds.jose.jwk.source.JWKSetSource;
+import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
+import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import com.nimbusds.jose.proc.SecurityContext;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.io.Closeable;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The current signing keys of an identity provider. Nimbus' JWK source loads, caches and rate-limits them. It blocks, and
+ * sign-in runs on event loops, so it is called only from a thread of its own. If loading fails, the last keys stay in use.
+ *
+ * <p>Safe for use by any thread; nothing here waits.
+ */
+final class ProviderKeys implements Closeable {
+
+    private static final Logger LOG = System.getLogger(ProviderKeys.class.getName());
+
+    /** A key that the provider withdraws is refused after about this time. */
+    private static final Duration CACHE_TIME = Duration.ofSeconds(50);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+    /** Calls that wait for a reload, each with its token. More are told to retry. */
+    private static final int WAITING_MAX = 256;
+
+    private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    private final URI uri;
+    private final Duration reloadInterval;
+    private final JWKSetSource<SecurityContext> source;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread created = new Thread(task, "mq-jwt-keys");
+        created.setDaemon(true);
+        return created;
+    });
+
+    /** Guarded by {@code this}. Invariant: unless it is empty, a reload is scheduled or running. */
+    private final List<CompletableFuture<SigningKeys>> waiting = new ArrayList<>();
+
+    private volatile SigningKeys keys = SigningKeys.NONE;
+
+    /** Empty while the last load has succeeded. */
+    private volatile List<String> problems = List.of();
+
+    private ProviderKeys(URI uri, Duration timeout, Duration reloadInterval) throws MalformedURLException {
+        this.uri = uri;
+        this.reloadInterval = reloadInterval;
+        JWKSourceBuilder<SecurityContext> builder = JWKSourceBuilder.create(uri.toURL(), new KeySetRetriever(timeout));
+        this.source = ((JWKSetBasedJWKSource<SecurityContext>) builder.refreshAheadCache(false)
+                        .cache(CACHE_TIME.toMillis(), timeout.toMillis())
+                        .rateLimited(reloadInterval.toMillis())
+                        .healthReporting(report -> report(report.getException()))
+                        .build())
+                .getJWKSetSource();
+    }
+
+    /**
+     * @param timeout for one response of the provider
+     * @param reloadInterval tokens with unknown keys cause at most two loads in this time
+     */
+    static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
+        try {
+            ProviderKeys started = new ProviderKeys(uri, timeout, reloadInterval);
+            var unused = started.thread.scheduleWithFixedDelay(
+                    started::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            return started;
+        } catch (MalformedURLException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    SigningKeys current() {
+        return keys;
+    }
+
+    List<String> problems() {
+        return problems;
+    }
+
+    /** Loads the keys again; concurrent callers share one load. Fails with {@link Reason#BROKER_BUSY} if the load fails. */
+    synchronized CompletableFuture<SigningKeys> reload() {
+        if (waiting.size() >= WAITING_MAX) {
+            throw busy("%d calls already wait for the single sign-on's keys".formatted(WAITING_MAX));
+        }
+        if (waiting.isEmpty()) {
+            thread.execute(this::reloadNow);
+        }
+        CompletableFuture<SigningKeys> reloaded = new CompletableFuture<>();
+        waiting.add(reloaded);
+        return reloaded;
+    }
+
+    private void poll() {
+        try {
+            load(JWKSetCacheRefreshEvaluator.noRefresh());
+        } catch (KeySourceException | RuntimeException e) {
+            LOG.log(Level.DEBUG, "The next poll loads the keys again", e);
+        }
+    }
+
+    private void reloadNow() {
+        try {
+            load(JWKSetCacheRefreshEvaluator.forceRefresh());
+            takeWaiting().forEach(caller -> caller.complete(keys));
+        } catch (RateLimitReachedException e) {
+            // Refusing now could refuse a valid token, only because others have sent invalid ones.
+            var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (KeySourceException | RuntimeException e) {
+            BrokerException refusal =
+                    busy("the token's key is unknown, and the single sign-on's keys cannot be loaded");
+            takeWaiting().forEach(caller -> caller.completeExceptionally(refusal));
+        }
+    }
+
+    private void load(JWKSetCacheRefreshEvaluator refresh) throws KeySourceException {
+        keys = SigningKeys.of(source.getJWKSet(refresh, System.currentTimeMillis(), null));
+    }
+
+    private synchronized List<CompletableFuture<SigningKeys>> takeWaiting() {
+        List<CompletableFuture<SigningKeys>> taken = List.copyOf(waiting);
+        waiting.clear();
+        return taken;
+    }
+
+    /** @param failure null after a successful load */
+    private void report(Exception failure) {
+        if (failure == null) {
+            problems = List.of();
+            return;
+        }
+        String problem = "mq.access.jwt.keys: %s gives no JWK set (%s); the keys that were loaded last stay in use"
+                .formatted(uri, failure.getMessage());
+        if (problems.isEmpty()) {
+            LOG.log(Level.WARNING, problem);
+        }
+        problems = List.of(problem);
+    }
+
+    private static BrokerException busy(String cause) {
+        return BrokerException.of(Reason.BROKER_BUSY, cause + "; try again").retryAfter(BUSY_RETRY);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

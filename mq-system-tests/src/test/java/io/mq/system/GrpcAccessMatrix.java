@@ -1,0 +1,161 @@
+package io.mq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.mq.batch.Compression;
+import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.ExplainAccessRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.SeekRequest;
+import io.mq.proto.StartPosition;
+import io.mq.proto.SubscribeRequest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Tries every RPC with each kind of credentials. The server needs a topic "orders" with a message, and loses it. */
+final class GrpcAccessMatrix {
+
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Set<String> FOR_EVERY_USER = Set.of(
+            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens");
+
+    /** Requests are built from their descriptors: each text field of one of these names gets its value. */
+    private static final Map<String, String> TEXTS = Map.of(
+            "topic", "orders",
+            "topics", "orders",
+            "name", "orders",
+            "consumer_group", "g",
+            "role", "r",
+            "owner", "admin",
+            "label", "job",
+            "operation", "publish",
+            "operations", "all",
+            "resource", "topic:x");
+
+    private static final Set<String> NESTED = Set.of("init", "rule", "quota");
+
+    private final Channel channel;
+
+    GrpcAccessMatrix(Channel channel) {
+        this.channel = channel;
+    }
+
+    /** Each argument is the value of an authorization header; the stranger has no permission. */
+    void assertAnswers(List<String> invalid, String stranger, String admin) throws Exception {
+        for (MethodDescriptor<?, ?> method : methods()) {
+            String name = method.getBareMethodName();
+            assertThat(call(method, null)).as("%s without credentials", name).isEqualTo(Code.UNAUTHENTICATED);
+            for (String credentials : invalid) {
+                assertThat(call(method, credentials))
+                        .as("%s with %s", name, credentials)
+                        .isEqualTo(Code.UNAUTHENTICATED);
+            }
+            assertThat(call(method, stranger))
+                    .as("%s without the right", name)
+                    .isEqualTo(FOR_EVERY_USER.contains(name) ? Code.OK : Code.PERMISSION_DENIED);
+            assertThat(call(method, admin))
+                    .as("%s with the right", name)
+                    .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
+        }
+    }
+
+    private static List<MethodDescriptor<?, ?>> methods() {
+        return Stream.of(MessageQueueServiceGrpc.getServiceDescriptor(), AdminServiceGrpc.getServiceDescriptor())
+                .flatMap(service -> service.getMethods().stream())
+                .sorted(Comparator.comparing(
+                        method -> method.getBareMethodName().equals("DeleteTopic")))
+                .toList();
+    }
+
+    private static Message filled(Message.Builder request) {
+        for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+            String text = TEXTS.get(field.getName());
+            if (NESTED.contains(field.getName())) {
+                request.setField(field, filled(request.newBuilderForField(field)));
+            } else if (text != null && field.getJavaType() == FieldDescriptor.JavaType.STRING) {
+                request.setField(field, field.isRepeated() ? List.of(text) : text);
+            }
+        }
+        return request.build();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <Q> Q request(MethodDescriptor<Q, ?> method) {
+        Message prototype = (Message) ((PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype();
+        Message request = filled(prototype.newBuilderForType());
+        if (request instanceof ExplainAccessRequest explain) {
+            return (Q) explain.toBuilder().setUser("admin").build();
+        }
+        if (request instanceof SeekRequest seek) {
+            return (Q) seek.toBuilder()
+                    .setTo(StartPosition.newBuilder().setEarliest(true))
+                    .build();
+        }
+        if (request instanceof ListQueuedMessagesRequest list) {
+            return (Q) list.toBuilder().setState(DeliveryState.DEAD).build();
+        }
+        if (request instanceof PublishBatchRequest publish) {
+            return (Q) publish.toBuilder()
+                    .setBatch(CompressedBatchesIT.notCompressed(Compression.LZ4))
+                    .build();
+        }
+        if (request instanceof SubscribeRequest subscribe) {
+            // A member of a group might be sent nothing, and the call would never answer.
+            return (Q) subscribe.toBuilder().clearConsumerGroup().build();
+        }
+        return (Q) request;
+    }
+
+    /** OK at the call's first response, or its status if there is none. */
+    private <Q, A> Code call(MethodDescriptor<Q, A> method, String authorization) throws Exception {
+        Metadata headers = new Metadata();
+        if (authorization != null) {
+            headers.put(AUTHORIZATION, authorization);
+        }
+        CompletableFuture<Code> answer = new CompletableFuture<>();
+        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A message) {
+                        answer.complete(Code.OK);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        answer.complete(status.getCode());
+                    }
+                },
+                headers);
+        call.request(1);
+        call.sendMessage(request(method));
+        if (method.getType().clientSendsOneMessage()) {
+            call.halfClose();
+        }
+        Code code = answer.get();
+        if (!method.getType().serverSendsOneMessage()) {
+            call.cancel("seen enough", null);
+        }
+        return code;
+    }
+}

@@ -1,0 +1,141 @@
+package io.mq.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.yaml.snakeyaml.Yaml;
+
+/** Tries the REST operations with each kind of credentials. The server needs a topic "orders", and loses it. */
+public final class AccessMatrix {
+
+    /** For these it is enough to be known; lists leave out what the caller may not see. */
+    private static final Set<String> FOR_EVERY_USER = Set.of(
+            "GET /api/v1/topics",
+            "GET /api/v1/groups",
+            "GET /api/v1/overview",
+            "GET /api/v1/history",
+            "GET /api/v1/events",
+            "GET /api/v1/endpoints",
+            "GET /api/v1/dead-letters",
+            "GET /api/v1/access/me",
+            "GET /api/v1/access/tokens",
+            "GET /api/v1/access/why");
+
+    private static final Set<String> FOR_PROBES = Set.of("GET /api/v1/health");
+
+    /** What each operation that has a body is asked with. One without a line here fails. */
+    private static final Map<String, String> BODIES = Map.ofEntries(
+            Map.entry("POST /api/v1/topics", "{'name': 'orders'}"),
+            Map.entry("PATCH /api/v1/topics/{topic}", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/messages", "{'payload': ''}"),
+            Map.entry("PUT /api/v1/groups/{group}/offsets", "{'topic': 'orders', 'offset': 0}"),
+            Map.entry("POST /api/v1/groups/{group}/seek", "{'topic': 'orders', 'offset': 0}"),
+            Map.entry("PUT /api/v1/groups/{group}", "{}"),
+            Map.entry("PATCH /api/v1/groups/{group}", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/receive", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/settle", "{'results': []}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/free", "{'messages': [{'offset': 0}]}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/skip", "{'messages': [{'offset': 0}]}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/redrive", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/discard", "{}"),
+            Map.entry("PATCH /api/v1/topics/{topic}/groups/{group}/messages/{partition}/{offset}", "{'payload': ''}"),
+            Map.entry("PUT /api/v1/cluster/shards/{shard}/leader", "{'nodeId': 'x'}"),
+            Map.entry("POST /api/v1/access/users", "{'name': 'new'}"),
+            Map.entry("PATCH /api/v1/access/users/{name}", "{'roles': []}"),
+            Map.entry("POST /api/v1/access/rules", "{'role': 'r', 'operations': 'all', 'resource': 'topic:x'}"),
+            Map.entry("PUT /api/v1/access/quotas", "{'role': 'r', 'publishBytes': 1048576}"),
+            Map.entry("POST /api/v1/access/tokens", "{'label': 'job', 'owner': 'admin'}"));
+
+    private static final Map<String, String> IN_PATHS =
+            Map.of("topic", "orders", "partition", "0", "offset", "0", "group", "g", "name", "orders");
+
+    private final HttpClient client;
+    private final String url;
+
+    public AccessMatrix(HttpClient client, String url) {
+        this.client = client;
+        this.url = url;
+    }
+
+    /** Method and path of each operation in the OpenAPI description. */
+    public static List<String> operations(String openApi) {
+        Map<?, ?> paths = (Map<?, ?>) ((Map<?, ?>) new Yaml().load(openApi)).get("paths");
+        return paths.entrySet().stream()
+                .flatMap(path -> ((Map<?, ?>) path.getValue())
+                        .keySet().stream()
+                                .map(method -> method.toString().toUpperCase(Locale.ROOT) + " " + path.getKey()))
+                // What is deleted goes last.
+                .sorted(Comparator.comparing((String operation) -> operation.startsWith("DELETE"))
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /**
+     * Each argument is the value of an Authorization header.
+     *
+     * @param stranger of a user without any permission
+     * @param admin of the user "admin"
+     */
+    public void assertAnswers(String operation, List<String> invalid, String stranger, String admin) throws Exception {
+        boolean isProbe = FOR_PROBES.contains(operation);
+        assertThat(ask(operation, null).statusCode())
+                .as("%s without credentials", operation)
+                .isEqualTo(isProbe ? 200 : 401);
+        for (String credentials : invalid) {
+            assertThat(ask(operation, credentials).statusCode())
+                    .as("%s with %s", operation, credentials)
+                    .isEqualTo(401);
+        }
+        var unpermitted = assertThat(ask(operation, stranger).statusCode()).as("%s without the right", operation);
+        if (isProbe || FOR_EVERY_USER.contains(operation)) {
+            unpermitted.isBetween(200, 299);
+        } else {
+            unpermitted.isEqualTo(403);
+        }
+        assertThat(ask(operation, admin).statusCode())
+                .as("%s with the right", operation)
+                .isNotIn(401, 403, 405, 415, 500);
+    }
+
+    HttpResponse<String> ask(String operation, String authorization) throws Exception {
+        String[] methodAndPath = operation.split(" ");
+        String path = methodAndPath[1];
+        for (Map.Entry<String, String> part : IN_PATHS.entrySet()) {
+            path = path.replace("{" + part.getKey() + "}", part.getValue());
+        }
+        path = path.replaceAll("[{].*?[}]", "x");
+        if (path.endsWith("/offsets") && methodAndPath[0].equals("GET")) {
+            path += "?topic=orders";
+        } else if (operation.equals("DELETE /api/v1/access/quotas")) {
+            path += "?role=r";
+        } else if (path.endsWith("/explain")) {
+            path += "?offset=0";
+        } else if (path.endsWith("/events")) {
+            path += "?count=1";
+        } else if (path.endsWith("/why")) {
+            path += "?operation=publish&resource=topic:orders";
+        }
+        String body = BODIES.get(operation);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
+                .method(
+                        methodAndPath[0],
+                        body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.replace('\'', '"')));
+        if (body != null) {
+            request.header("Content-Type", "application/json");
+        }
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        return client.send(request.build(), BodyHandlers.ofString());
+    }
+}
