@@ -144,6 +144,12 @@
         <artifactId>httpcore5</artifactId>
         <version>5.3.6</version>
       </dependency>
+      <!-- Ratis 3.2.2 names 1.0.11, which shades a Netty with CVE-2026-33871. -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>1.1.0</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>

@@ -1,6 +1,8 @@
 package io.mq.server;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import sun.misc.Signal;
@@ -51,6 +53,9 @@ final class StopSignal {
             Thread.currentThread().interrupt();
             return;
         }
+        // Shows what is stuck. Each thread has its top frames only, which is quick.
+        Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
+                .forEach(System.err::print);
         System.err.println("mq: did not finish in time and ends now; the next start recovers everything acknowledged");
         Runtime.getRuntime().halt(StartupFailedException.INTERNAL);
     }

@@ -4,6 +4,7 @@ import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.overview.Sampler;
@@ -14,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Broker implements Closeable {
 
     private static final Logger LOG = System.getLogger(Broker.class.getName());
+
+    /** Leaves time for the last checkpoints on a slow disk. Without them, the next start replays the journal. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
     private final DataDirectory directory;
 
@@ -249,11 +254,13 @@ public final class Broker implements Closeable {
     /**
      * Ends all subscriptions, finishes what was submitted, takes a last checkpoint, so that the next start is quick, and
      * closes everything. May be called twice.
+     *
+     * @throws IOException also where that takes too long; the data directory stays locked then, since something may still write to it
      */
     @Override
     public void close() throws IOException {
         if (!isClosed.getAndSet(true)) {
-            BrokerThreads.runUninterrupted("mq-close", this::closeInOrder);
+            Deadlines.run("closing the broker", CLOSE_TIMEOUT, this::closeInOrder);
         }
     }
 

@@ -1,12 +1,7 @@
 package io.mq.core.broker;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.core.error.Deadlines;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,8 +29,6 @@ record BrokerThreads(
         ScheduledExecutorService tail,
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
-
-    private static final Logger LOG = System.getLogger(BrokerThreads.class.getName());
 
     /** One may be busy with a long checkpoint and one with a segment while the third watches the disk. */
     private static final int UPKEEP_THREADS = 3;
@@ -68,37 +61,6 @@ record BrokerThreads(
         };
     }
 
-    /** Something that works on files. */
-    @FunctionalInterface
-    interface FileTask {
-        void run() throws IOException;
-    }
-
-    /** Runs a task on a thread that nobody interrupts, and waits for its end whatever is done to the caller. */
-    static void runUninterrupted(String name, FileTask task) throws IOException {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        named(name)
-                .newThread(() -> {
-                    try {
-                        task.run();
-                        end.complete(null);
-                    } catch (IOException e) {
-                        end.completeExceptionally(new UncheckedIOException(e));
-                    } catch (RuntimeException | Error e) {
-                        end.completeExceptionally(e);
-                    }
-                })
-                .start();
-        try {
-            end.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof UncheckedIOException io) {
-                throw io.getCause();
-            }
-            throw e;
-        }
-    }
-
     /** Lets upkeep, sampling and searches finish what they do, and starts nothing more of them. */
     void stopUpkeep() {
         stop(upkeep);
@@ -122,7 +84,7 @@ record BrokerThreads(
         for (boolean isWaiting = true; isWaiting; ) {
             try {
                 if (!executor.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    LOG.log(Level.WARNING, "Something of the broker is still running after {0}", STOP_TIMEOUT);
+                    Deadlines.logMissed("stopping the broker's threads", STOP_TIMEOUT);
                 }
                 isWaiting = false;
             } catch (InterruptedException e) {

@@ -50,7 +50,7 @@ public interface Journal extends Closeable {
 
     /**
      * Refuses new commands and waits until those submitted are finished. Views go on, so that a last checkpoint can hold
-     * all of it.
+     * all of it. Where that takes too long, the journal fails.
      */
     void drain();
 

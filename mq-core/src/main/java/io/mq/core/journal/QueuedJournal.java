@@ -3,6 +3,7 @@ package io.mq.core.journal;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
+import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +16,14 @@ abstract class QueuedJournal implements Journal {
     /** How soon applied commands that found the disk full try again to reach their segment. */
     static final Duration REVEAL_RETRY = Duration.ofMillis(100);
 
+    /** For the commands that were submitted before a close: a few writes, or an election. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(20);
+
     final WorkQueue queue;
     final StateMachine stateMachine;
 
     private final Thread taking;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** @param threads makes the thread that takes; it must never be interrupted */
     QueuedJournal(WorkQueue queue, StateMachine stateMachine, ThreadFactory threads) {
@@ -40,6 +45,7 @@ abstract class QueuedJournal implements Journal {
             throw e;
         } finally {
             queue.end();
+            ended.complete(null);
         }
     }
 
@@ -49,9 +55,24 @@ abstract class QueuedJournal implements Journal {
     /** The journal has failed, and takes no more commands. Any thread may call it. */
     abstract void stop(Throwable cause);
 
-    /** Refuses what is new, and waits until the thread has taken what was submitted. */
-    final void closeQueue() {
-        queue.close(taking);
+    /**
+     * Refuses what is new, and waits until the thread has taken what was submitted.
+     *
+     * @throws IOException where that takes too long; the journal has failed then
+     */
+    final void closeQueue() throws IOException {
+        queue.close();
+        awaitOrFail("closing the journal", ended::join);
+    }
+
+    /** Failing the journal answers the callers whose commands are stuck. */
+    private void awaitOrFail(String activity, Deadlines.Task task) throws IOException {
+        try {
+            Deadlines.run(activity, FINISH_TIMEOUT, task);
+        } catch (IOException e) {
+            stop(e);
+            throw e;
+        }
     }
 
     @Override
@@ -84,6 +105,10 @@ abstract class QueuedJournal implements Journal {
 
     @Override
     public final void drain() {
-        queue.drain();
+        try {
+            awaitOrFail("finishing the journal's commands", queue::drain);
+        } catch (IOException e) {
+            // The journal has failed and says why. Closing goes on without a checkpoint.
+        }
     }
 }

@@ -312,7 +312,10 @@ public final class RaftJournal extends QueuedJournal {
 
     @Override
     public void close() throws IOException {
-        closeQueue();
-        log.close();
+        try {
+            closeQueue();
+        } finally {
+            log.close();
+        }
     }
 }

@@ -99,25 +99,11 @@ final class WorkQueue {
         }
     }
 
-    /**
-     * Has the taking thread end when nothing is left, and waits for it, even where the caller is interrupted: that
-     * thread must never be cut off in the middle of a write.
-     */
-    void close(Thread taking) {
+    /** Has the taking thread end when nothing is left. */
+    void close() {
         isDraining = true;
         isClosing = true;
         wake();
-        boolean wasInterrupted = false;
-        while (taking.isAlive()) {
-            try {
-                taking.join();
-            } catch (InterruptedException e) {
-                wasInterrupted = true;
-            }
-        }
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** From now on commands are refused with this cause. Those submitted are the taking thread's to answer. */

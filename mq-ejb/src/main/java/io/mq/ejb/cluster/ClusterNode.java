@@ -9,6 +9,7 @@ import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.Levels;
 import io.mq.core.command.LogPosition;
+import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
@@ -28,6 +29,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,9 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
     private static final long TICK_MILLIS = 250;
     private static final long STOP_SECONDS = 5;
+
+    /** More than the executors that stop one after the other are given. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterConfig config;
     private final Peers.Connector connector;
@@ -440,6 +445,16 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     @Override
     public void close() throws IOException {
         isClosed = true;
+        try {
+            Deadlines.run("leaving the cluster", LEAVE_TIMEOUT, this::disconnect);
+        } finally {
+            if (ratis != null) {
+                ratis.close();
+            }
+        }
+    }
+
+    private void disconnect() throws IOException {
         administrator.close();
         ClusterThreads.stop(ticks, STOP_SECONDS);
         if (peers != null) {
@@ -449,9 +464,6 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         seats.forEach(seat -> seat.lender().close());
         if (proposals != null) {
             proposals.close();
-        }
-        if (ratis != null) {
-            ratis.close();
         }
     }
 }

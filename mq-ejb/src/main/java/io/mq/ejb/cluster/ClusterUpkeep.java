@@ -94,7 +94,7 @@ final class ClusterUpkeep {
     void step(boolean isWell) throws IOException {
         // Whoever takes over what others have of one shard is to lead none before it has.
         boolean isBehind = shards.stream().anyMatch(ShardUpkeep::isBehind);
-        noteFitness(isWell && !isBehind);
+        noteFitness(isWell && !isBehind && shards.stream().allMatch(ShardUpkeep::isFit));
         noteLevel();
         behind = isBehind ? TAKES_OVER : "";
         List<NodeInfo> present = peers.present();

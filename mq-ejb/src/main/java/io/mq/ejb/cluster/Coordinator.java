@@ -140,7 +140,7 @@ final class Coordinator {
                 });
     }
 
-    /** Has the replica stand for election that has most of the log, so that the others may vote for it. */
+    /** Has the replica stand for election that has most of the log, so that the others may vote for it; but no unfit one. */
     private void replace(String shard, String goneLeader, long term, List<NodeInfo> voters, Asked past) {
         long now = nanoClock.getAsLong();
         if (term == past.stoodTerm || now - past.stoodNanos < STAND_INTERVAL.toNanos()) {
@@ -152,8 +152,10 @@ final class Coordinator {
         Poll.of(peers, voters, new NodeRequest.AskState(), PATIENCE, NodeState::decode)
                 .forEach((node, state) -> state.shard(shard).ifPresent(replica -> ends.put(node, replica.end())));
         ends.entrySet().stream()
-                .max(Map.Entry.comparingByValue())
+                .max(Map.Entry.<NodeInfo, LogEnd>comparingByValue()
+                        .thenComparing(each -> each.getKey().mayLead()))
                 .map(Map.Entry::getKey)
+                .filter(NodeInfo::isFit)
                 .ifPresent(best -> {
                     LOG.log(
                             Level.INFO,

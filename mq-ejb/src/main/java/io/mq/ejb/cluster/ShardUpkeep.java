@@ -3,7 +3,9 @@ package io.mq.ejb.cluster;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterFigures;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.error.Deadlines;
 import io.mq.ejb.cluster.ClusterIdentity.Standing;
+import io.mq.ejb.ratis.ShardReplica.Progress;
 import io.mq.ejb.ratis.ShardStatus;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -40,9 +42,13 @@ final class ShardUpkeep {
 
     private static final String COMES_BACK = "this node takes over what was published while it was away";
 
+    private static final String STALLED =
+            "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this lasts";
+
     private final ShardSeat seat;
     private final Peers peers;
     private final LongSupplier nanoClock;
+    private final StallWatch stall;
 
     /** By peer: all members that have ever been there. */
     private final Map<String, NodeAddresses> met = new HashMap<>();
@@ -62,6 +68,9 @@ final class ShardUpkeep {
      */
     private boolean isUpToDate;
 
+    /** Why this replica must not lead or be made a voter; empty where it may. */
+    private Optional<String> whyUnfit = Optional.empty();
+
     private volatile String problem = "";
     private volatile long term = -1;
     private volatile Role role = Role.ABSENT;
@@ -71,6 +80,7 @@ final class ShardUpkeep {
         this.seat = seat;
         this.peers = peers;
         this.nanoClock = nanoClock;
+        this.stall = new StallWatch(nanoClock);
         this.votingNanos = nanoClock.getAsLong();
     }
 
@@ -103,7 +113,10 @@ final class ShardUpkeep {
      * @return the shard as this replica sees it; empty where its log has ended
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
-        reopenWhereDue();
+        // Closing the log would wait for a stalled replica to apply what is committed.
+        if (whyUnfit.isEmpty()) {
+            reopenWhereDue();
+        }
         if (!seat.replica().isOpen()) {
             problem = LOG_HAS_ENDED;
             nobodyLeads();
@@ -113,8 +126,37 @@ final class ShardUpkeep {
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
             askToJoin(self, members);
         }
+        whyUnfit = whyStalled();
         refresh(self, members, status);
+        if (whyUnfit.isPresent()) {
+            stepDown(self, status);
+        }
         return Optional.of(status);
+    }
+
+    boolean isFit() {
+        return whyUnfit.isEmpty();
+    }
+
+    private Optional<String> whyStalled() throws IOException {
+        Progress progress = seat.replica().progress();
+        // Nothing is applied while a leader's checkpoint is put in place.
+        if (!stall.isStalled(progress) || isBehind()) {
+            return Optional.empty();
+        }
+        String why = STALLED.formatted(shard(), progress.appliedIndex());
+        if (!why.equals(problem)) {
+            LOG.log(Level.ERROR, "{0}\n{1}", why, Deadlines.threadDump());
+        }
+        return Optional.of(why);
+    }
+
+    /** An unfit replica may still win an election, and a stalled one never gets ready for the coordinator's handover. */
+    private void stepDown(NodeInfo self, ShardStatus status) throws IOException {
+        if (status.roleOf(self.peerId()) == Role.LEADER && status.voters().size() > 1) {
+            // Whatever comes of it, the next step looks again.
+            var unused = seat.membership().stepDown();
+        }
     }
 
     private void reopenWhereDue() throws IOException {
@@ -153,7 +195,9 @@ final class ShardUpkeep {
         Optional<NodeAddresses> leader = status.leader().isEmpty()
                 ? Optional.empty()
                 : addressesOf(status.leader().get(), status.term(), members);
-        if (status.leader().isEmpty() && !status.voters().isEmpty()) {
+        if (whyUnfit.isPresent()) {
+            problem = whyUnfit.get();
+        } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
             problem = "this node knows of no leader: fewer than a majority of %s are there, or they are voting"
                     .formatted(nodes(status));
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {

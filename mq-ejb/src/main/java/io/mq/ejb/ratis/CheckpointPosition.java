@@ -2,6 +2,8 @@ package io.mq.ejb.ratis;
 
 import io.mq.core.command.LogPosition;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
@@ -11,12 +13,26 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 
 /**
- * Tells the engine up to where mq's last checkpoint has the log; the checkpoint itself is none of the engine's files.
- * Safe for use by several threads.
+ * Presents mq's checkpoints to Ratis as snapshots without files. One instance lasts for all openings of a shard's log.
+ *
+ * <p>Ratis learns of a checkpoint only where it expects a new snapshot: when it opens the log, takes a snapshot, or has installed
+ * one. So its snapshot is never ahead of what it has applied, and it purges no entry that it has yet to apply.
+ *
+ * <p>Safe for use by several threads.
  */
 final class CheckpointPosition implements StateMachineStorage {
 
-    private volatile LogPosition position;
+    /** The position before a log's first entry. */
+    static final TermIndex NONE = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+
+    /** Of the newest checkpoint on disk. Guarded by {@code this}, as is {@link #purgeIndexMax}. */
+    private TermIndex durable = NONE;
+
+    /** Followers still need the entries after this index. */
+    private long purgeIndexMax = RaftLog.INVALID_LOG_INDEX;
+
+    /** What Ratis takes for its latest snapshot. */
+    private volatile TermIndex reported = NONE;
 
     private record Snapshot(TermIndex getTermIndex) implements SnapshotInfo {
         @Override
@@ -26,19 +42,50 @@ final class CheckpointPosition implements StateMachineStorage {
     }
 
     CheckpointPosition(LogPosition position) {
-        this.position = position;
+        advance(position);
     }
 
-    void set(LogPosition next) {
-        position = next;
+    /** Records that a checkpoint on disk holds everything up to this position. */
+    synchronized void advance(LogPosition position) {
+        if (!position.equals(LogPosition.START) && position.index() > durable.getIndex()) {
+            durable = TermIndex.valueOf(position.term(), position.index());
+        }
     }
 
-    /** As the engine writes it, whose first index is 0. */
-    TermIndex get() {
-        LogPosition current = position;
-        return current.equals(LogPosition.START)
-                ? TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX)
-                : TermIndex.valueOf(current.term(), current.index());
+    synchronized TermIndex durable() {
+        return durable;
+    }
+
+    /** Keeps the entries after this index in the log, even where a checkpoint holds them. */
+    synchronized void retainAfter(long index) {
+        purgeIndexMax = index;
+    }
+
+    /**
+     * Has Ratis continue after the checkpoint, or after what the replica has applied if that is more.
+     *
+     * @return the last entry that Ratis is not to apply
+     */
+    synchronized TermIndex resumeAfter(TermIndex applied) {
+        reported = applied.getIndex() > durable.getIndex() ? applied : durable;
+        return reported;
+    }
+
+    /**
+     * Advances the snapshot as far as the log may be purged. A checkpoint that is ahead of Ratis was fetched from a leader, and is
+     * left for Ratis to install. The snapshot never moves back: Ratis would close the log.
+     *
+     * @param terms gives the term of an applied entry
+     * @return the index up to which Ratis is to purge; {@link RaftLog#INVALID_LOG_INDEX} to purge nothing
+     */
+    synchronized long takeSnapshot(long appliedIndex, LongFunction<OptionalLong> terms) {
+        long index = Math.min(durable.getIndex(), purgeIndexMax);
+        OptionalLong term = terms.apply(index);
+        if (durable.getIndex() > appliedIndex || index < reported.getIndex() || term.isEmpty()) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        reported = TermIndex.valueOf(term.getAsLong(), index);
+        return index;
     }
 
     static SnapshotInfo snapshot(TermIndex position) {
@@ -47,7 +94,7 @@ final class CheckpointPosition implements StateMachineStorage {
 
     @Override
     public SnapshotInfo getLatestSnapshot() {
-        TermIndex current = get();
+        TermIndex current = reported;
         return current.getIndex() == RaftLog.INVALID_LOG_INDEX ? null : new Snapshot(current);
     }
 

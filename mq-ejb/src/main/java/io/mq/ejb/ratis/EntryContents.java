@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -33,6 +33,9 @@ final class EntryContents implements StateMachine.DataApi {
     private static final int PAYLOAD_FILE_BYTES = 16 << 20;
 
     private static final long CLOSE_SECONDS_MAX = 10;
+
+    /** Ratis does not report the end of a purge. What it deletes later than this is found after the next checkpoint. */
+    private static final long PURGE_MILLIS = 100;
 
     private final Disk disk;
     private final ExecutorService writer;
@@ -122,21 +125,21 @@ final class EntryContents implements StateMachine.DataApi {
      * Gives up, a little later, what belongs to entries that the engine has deleted.
      *
      * @param current where the engine's files are
-     * @param start the first index that the engine knows of
+     * @param start the first index that the checkpoint does not hold
      * @param last index in the log
      */
     void forget(Path current, long start, long last) {
-        try {
-            writer.execute(() -> {
-                try {
-                    forgetDeleted(current, start, last);
-                } catch (IOException e) {
-                    LOG.log(Level.DEBUG, "What the log has forgotten stays on the disk until the next checkpoint", e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            LOG.log(Level.DEBUG, "The log was closed meanwhile", e);
-        }
+        CompletableFuture.delayedExecutor(PURGE_MILLIS, TimeUnit.MILLISECONDS, writer)
+                .execute(() -> {
+                    try {
+                        forgetDeleted(current, start, last);
+                    } catch (IOException e) {
+                        LOG.log(
+                                Level.DEBUG,
+                                "What the log has forgotten stays on the disk until the next checkpoint",
+                                e);
+                    }
+                });
     }
 
     /** The engine forces no deletion: after a power cut it would have entries again, and no content for them. */

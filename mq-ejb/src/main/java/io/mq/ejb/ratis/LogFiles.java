@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * The files of the engine's logs, before the engine opens them. Ratis 3.2.2 is at once too strict and too lenient with
@@ -94,20 +95,62 @@ final class LogFiles {
     }
 
     /**
-     * Deletes a log that ends before the checkpoint, as it does where another node's checkpoint was taken over and the engine
-     * was closed before it knew. It would write what follows the checkpoint behind the log's last entry, and never read that
-     * file again.
+     * Deletes the files that do not continue the checkpoint, so that Ratis can open the rest:
+     *
+     * <ul>
+     *   <li>files before a gap, which remain if the process ends during a purge, because Ratis purges the newest file first;
+     *   <li>a log that ends before the checkpoint or has another entry at its index, which remains of a replica that has fetched
+     *       a leader's checkpoint. Ratis would append to it, and send its obsolete entries to others as a leader.
+     * </ul>
      *
      * @param current where the log's files are; no process may have them open
-     * @param checkpointed the index of the last entry that the checkpoint holds
+     * @param checkpoint the last entry that the checkpoint holds
+     * @throws DamagedLogException where entries after the checkpoint are missing, for which Ratis would wait for ever
      */
-    void deleteWhereBehind(Path current, long checkpointed) throws IOException {
+    void fitToCheckpoint(Path current, TermIndex checkpoint) throws IOException {
         List<Segment> segments = segments(current);
-        if (!segments.isEmpty() && lastIndex(segments.get(segments.size() - 1)) < checkpointed) {
-            for (Segment segment : segments) {
-                disk.delete(segment.file);
-            }
+        int obsolete = countObsolete(segments, checkpoint);
+        // The newest first: what a crash leaves of them is obsolete by the same rules.
+        for (int i = obsolete - 1; i >= 0; i--) {
+            disk.delete(segments.get(i).file);
             disk.forceDirectory(current);
+        }
+    }
+
+    /** How many of the oldest files are obsolete. */
+    private int countObsolete(List<Segment> segments, TermIndex checkpoint) throws IOException {
+        long index = checkpoint.getIndex();
+        if (segments.isEmpty() || lastIndex(segments.get(segments.size() - 1)) < index) {
+            return segments.size();
+        }
+        int start = segments.size() - 1;
+        while (start > 0 && lastIndex(segments.get(start - 1)) + 1 == segments.get(start).first) {
+            start--;
+        }
+        Segment first = segments.get(start);
+        if (first.first > index + 1) {
+            throw damaged(
+                    first,
+                    0,
+                    "the log goes on at entry %d, but the checkpoint holds only the entries before %d"
+                            .formatted(first.first, index + 1));
+        }
+        for (int i = start; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            long last = lastIndex(segment);
+            if (segment.first <= index && index <= last && termOf(segment) != checkpoint.getTerm()) {
+                // Where the leader has overwritten the entries after the checkpoint, those begin a new file.
+                return last == index ? i + 1 : segments.size();
+            }
+        }
+        return start;
+    }
+
+    /** Ratis begins a new file for each term. */
+    private long termOf(Segment segment) throws IOException {
+        try (DiskFile file = disk.open(segment.file)) {
+            SegmentFrames frames = framesOf(file);
+            return frames.termAt(frames.first());
         }
     }
 

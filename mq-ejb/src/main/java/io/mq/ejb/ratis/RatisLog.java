@@ -1,6 +1,7 @@
 package io.mq.ejb.ratis;
 
 import io.mq.core.command.LogPosition;
+import io.mq.core.error.Deadlines;
 import io.mq.core.error.Failures;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog;
@@ -12,12 +13,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.util.LifeCycle;
 
 /** One shard's log, as a division of the node's Ratis server. */
 final class RatisLog implements RaftLog {
@@ -26,6 +27,9 @@ final class RatisLog implements RaftLog {
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+
+    /** The snapshot only waits for the entries that are being applied. */
+    private static final long SNAPSHOT_MILLIS_MAX = 30_000;
 
     private static final Logger LOG = System.getLogger(RatisLog.class.getName());
 
@@ -147,33 +151,28 @@ final class RatisLog implements RaftLog {
                 .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
     }
 
+    /** {@inheritDoc} Asks Ratis for a snapshot, after which Ratis purges the log. */
     @Override
     public void release(LogPosition through) {
-        stateMachine.checkpointed(through);
-        // A purge would move the log's end to a checkpoint that the engine has yet to hear of. The leader would then
-        // stop asking for it, and the engine would look for the entries before it for ever.
-        if (!node.isStarted() || stateMachine.takeover().isUnderWay()) {
+        CheckpointPosition checkpoint = stateMachine.checkpoint();
+        checkpoint.advance(through);
+        if (!node.isStarted()) {
             return;
         }
         try {
-            Division division = node.server().getDivision(node.group(shard));
-            // A log that has yet to be filled, or is being closed, has nothing to forget.
-            if (division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
-                File current = division.getRaftStorage().getStorageDir().getCurrentDir();
-                EntryContents contents = stateMachine.contents();
-                long forgettable = retention.release(
-                        through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes());
-                var log = division.getRaftLog();
-                // Not by way of a snapshot: the engine takes none where nothing was applied since the last checkpoint.
-                CompletableFuture<Long> deleted = log.purge(forgettable);
-                // The log is asked here: its lock may be held by a thread that waits for those that write.
-                long start = log.getStartIndex();
-                long first = start < 0 ? through.index() + 1 : start;
-                long last = log.getNextIndex() - 1;
-                var unused = deleted.thenRun(() -> contents.forget(current.toPath(), first, last));
-            }
+            RaftServer server = node.server();
+            Division division = server.getDivision(node.group(shard));
+            File current = division.getRaftStorage().getStorageDir().getCurrentDir();
+            EntryContents contents = stateMachine.contents();
+            checkpoint.retainAfter(retention.release(
+                    through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
+            long last = division.getRaftLog().getNextIndex() - 1;
+            // Ratis refuses while the log opens or closes, or a snapshot is installed. The next checkpoint asks again.
+            var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                            node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
+                    .thenRun(() -> contents.forget(current.toPath(), through.index() + 1, last));
         } catch (IOException | IllegalStateException e) {
-            LOG.log(Level.DEBUG, "The log was closed meanwhile", e);
+            LOG.log(Level.DEBUG, "The log is not open", e);
         }
     }
 
@@ -193,9 +192,9 @@ final class RatisLog implements RaftLog {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         closing();
-        closeDivision();
+        Deadlines.run("closing the Raft log of shard " + shard, RatisNode.CLOSE_TIMEOUT, this::closeDivision);
         stateMachine.contents().close();
     }
 

@@ -2,6 +2,8 @@ package io.mq.ejb.ratis;
 
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.Deadlines;
+import io.mq.core.error.Failures;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
@@ -43,6 +45,9 @@ public final class RatisNode implements Closeable {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+
+    /** Ratis waits a few seconds each for its log writers and its connections, and without a limit for entries to be applied. */
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Disk disk = new NioDisk();
     private final RatisConfig config;
@@ -90,15 +95,14 @@ public final class RatisNode implements Closeable {
             Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
             SentProposals sent = new SentProposals();
             EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeForce, replica::fail);
-            ReplicaStateMachine machine = new ReplicaStateMachine(
-                    new Surroundings(
-                            replica,
-                            events,
-                            sent,
-                            route.filter(ProposalRoute::carriesMessages).isPresent(),
-                            terms,
-                            contents),
-                    position);
+            ReplicaStateMachine machine = new ReplicaStateMachine(new Surroundings(
+                    replica,
+                    events,
+                    sent,
+                    route.filter(ProposalRoute::carriesMessages).isPresent(),
+                    terms,
+                    contents,
+                    new CheckpointPosition(position)));
             RatisLog log = new RatisLog(this, shard, machine, sent, route);
             if (logs.putIfAbsent(shard, log) != null) {
                 throw new IllegalStateException("shard %s is open on this node already".formatted(shard));
@@ -130,7 +134,10 @@ public final class RatisNode implements Closeable {
                 started.getDivision(found);
             }
         } catch (IOException | RuntimeException e) {
-            started.close();
+            close(started);
+            if (Failures.cause(e) instanceof DamagedLogException damaged) {
+                throw damaged;
+            }
             throw e;
         }
         running = new Running(started, cluster, new ConcurrentHashMap<>());
@@ -288,7 +295,11 @@ public final class RatisNode implements Closeable {
         Running current = running;
         if (current != null) {
             logs.values().forEach(log -> log.stateMachine().closing());
-            current.server.close();
+            close(current.server);
         }
+    }
+
+    private static void close(RaftServer server) throws IOException {
+        Deadlines.run("closing the Raft server", CLOSE_TIMEOUT, server::close);
     }
 }

@@ -119,5 +119,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
+        // By default, a replica that is away keeps all others from purging. LogRetention says what followers need.
+        Log.setPurgeUptoSnapshotIndex(properties, true);
     }
 }

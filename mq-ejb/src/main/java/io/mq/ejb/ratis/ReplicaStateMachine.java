@@ -5,6 +5,7 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog.Replica;
+import io.mq.ejb.ratisfixes.AppendsInTurn;
 import io.mq.ejb.ratisfixes.Followed;
 import io.mq.ejb.ratisfixes.LargeContents;
 import io.mq.ejb.ratisfixes.Payloads;
@@ -34,7 +35,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -54,6 +54,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
      * @param isAwaitedElsewhere whether somebody may wait at another node for what is committed
      * @param termsFile where the terms of the log's entries are kept
      * @param contents of the log's entries
+     * @param checkpoint the position of the replica's newest checkpoint
      */
     record Surroundings(
             Replica replica,
@@ -61,16 +62,15 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
             SentProposals sent,
             boolean isAwaitedElsewhere,
             Path termsFile,
-            EntryContents contents) {}
+            EntryContents contents,
+            CheckpointPosition checkpoint) {}
 
     private static final Logger LOG = System.getLogger(ReplicaStateMachine.class.getName());
 
     private final Surroundings around;
     private final CheckpointPosition checkpoint;
     private final CheckpointTakeover takeover = new CheckpointTakeover();
-
-    /** The last index that was applied before the log was opened anew. The engine does not know, and begins before that. */
-    private final long appliedBefore;
+    private final AppendsInTurn appends = new AppendsInTurn(this::appendsHaveEnded);
 
     /** Whether the engine has opened the log. */
     private volatile boolean isOpened;
@@ -92,16 +92,15 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /** Null while the engine appends what a leader sends. */
     private final AtomicReference<Throwable> appendsEnded = new AtomicReference<>();
 
-    /** @param position of the last entry that the replica holds */
-    ReplicaStateMachine(Surroundings around, LogPosition position) {
-        this(around, position, RaftLog.INVALID_LOG_INDEX);
+    ReplicaStateMachine(Surroundings around) {
+        this(around, CheckpointPosition.NONE);
         this.isOpened = true;
     }
 
-    private ReplicaStateMachine(Surroundings around, LogPosition position, long appliedBefore) {
+    private ReplicaStateMachine(Surroundings around, TermIndex applied) {
         this.around = around;
-        this.checkpoint = new CheckpointPosition(position);
-        this.appliedBefore = appliedBefore;
+        this.checkpoint = around.checkpoint;
+        setLastAppliedTermIndex(applied);
     }
 
     /**
@@ -109,11 +108,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
      * one takes no requests before the log is {@linkplain #opened open}.
      */
     ReplicaStateMachine next() {
-        TermIndex held = checkpoint.get();
-        return new ReplicaStateMachine(
-                around,
-                new LogPosition(held.getTerm(), held.getIndex()),
-                Math.max(appliedBefore, getLastAppliedTermIndex().getIndex()));
+        return new ReplicaStateMachine(around, getLastAppliedTermIndex());
     }
 
     @Override
@@ -130,10 +125,10 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     /** The engine opens the log next. */
     private void prepare(RaftStorage storage) throws IOException {
-        TermIndex held = checkpoint.get();
         Disk disk = new NioDisk();
         Path current = storage.getStorageDir().getCurrentDir().toPath();
-        new LogFiles(disk).deleteWhereBehind(current, held.getIndex());
+        new LogFiles(disk).fitToCheckpoint(current, checkpoint.durable());
+        TermIndex held = checkpoint.resumeAfter(getLastAppliedTermIndex());
         setLastAppliedTermIndex(held);
         terms = TermHistory.open(disk, around.termsFile);
         note(held.getTerm(), held.getIndex());
@@ -194,9 +189,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
-        if (position.index() > appliedBefore) {
-            apply(position, transaction);
-        }
+        apply(position, transaction);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         note(position.term(), position.index());
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -256,7 +249,11 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     }
 
     @Override
-    public void appendsHaveEnded(Throwable why) {
+    public AppendsInTurn appends() {
+        return appends;
+    }
+
+    private void appendsHaveEnded(Throwable why) {
         // The engine fails each later append too, and the first failure has told all there is to know.
         if (appendsEnded.compareAndSet(null, why)) {
             around.events.changed();
@@ -277,9 +274,14 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         return around.contents;
     }
 
-    /** Says that a checkpoint holds everything up to this position. */
-    void checkpointed(LogPosition through) {
-        checkpoint.set(through);
+    CheckpointPosition checkpoint() {
+        return checkpoint;
+    }
+
+    /** {@inheritDoc} The checkpoint exists already. Ratis calls this on the thread that applies, and then purges. */
+    @Override
+    public long takeSnapshot() {
+        return checkpoint.takeSnapshot(getLastAppliedTermIndex().getIndex(), terms::termOf);
     }
 
     /** Says that the log ends because this node wants it to. */
@@ -320,13 +322,14 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     @Override
     public SnapshotInfo getLatestSnapshot() {
         Division log = division();
-        if (log == null || !log.getInfo().isLeader()) {
-            return super.getLatestSnapshot();
+        SnapshotInfo latest = super.getLatestSnapshot();
+        if (latest == null || log == null || !log.getInfo().isLeader()) {
+            return latest;
         }
         long last = log.getRaftLog().getStartIndex() - 1;
         OptionalLong term = terms.termOf(last);
-        return term.isEmpty() || last >= checkpoint.get().getIndex()
-                ? super.getLatestSnapshot()
+        return term.isEmpty() || last >= latest.getIndex()
+                ? latest
                 : CheckpointPosition.snapshot(TermIndex.valueOf(term.getAsLong(), last));
     }
 
@@ -383,19 +386,28 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         takeover.begin();
         return around.events
                 .fetchSnapshot(leader, around.replica)
-                .<TermIndex>thenApply(position -> {
-                    checkpoint.set(position);
-                    note(position.term(), position.index());
-                    return checkpoint.get();
-                })
-                .whenComplete((position, failure) -> {
-                    if (failure == null) {
+                .thenApply(this::fetched)
+                .whenComplete((installed, failure) -> {
+                    if (installed != null) {
                         takeover.inPlace();
                     } else {
                         takeover.end();
                     }
                     around.sent.resume();
                 });
+    }
+
+    /**
+     * @return null where the replica has got this far by its own log meanwhile. No checkpoint may hold those entries then, so
+     *     Ratis must not purge them.
+     */
+    private TermIndex fetched(LogPosition position) {
+        if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {
+            return null;
+        }
+        checkpoint.advance(position);
+        note(position.term(), position.index());
+        return TermIndex.valueOf(position.term(), position.index());
     }
 
     CheckpointTakeover takeover() {
@@ -430,13 +442,19 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     @Override
     public void pause() {
         takeover.end();
+        // Ratis keeps a log that reaches beyond the snapshot even where the two differ. Reopening it deletes it.
+        TermIndex installed = checkpoint.durable();
+        TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
+        if (logged != null && !logged.equals(installed)) {
+            appendsHaveEnded(new IOException("the leader's checkpoint has replaced its entry " + logged));
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     @Override
     public void reinitialize() {
-        setLastAppliedTermIndex(checkpoint.get());
+        setLastAppliedTermIndex(checkpoint.resumeAfter(CheckpointPosition.NONE));
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }

@@ -107,6 +107,12 @@ final class SegmentFrames {
         target[at] = (byte) rest;
     }
 
+    /** The term of the entry in the whole frame at this place. */
+    long termAt(int position) {
+        int at = position + varintAt(position).bytes;
+        return byteAt(at) == TERM_TAG ? varintAt(at + 1).value : 0;
+    }
+
     /** The index of the entry in the frame at this place; -1 where it does not begin as an entry does. */
     long indexAt(int position) {
         int at = position + varintAt(position).bytes;

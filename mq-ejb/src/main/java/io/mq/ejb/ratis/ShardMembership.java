@@ -1,5 +1,6 @@
 package io.mq.ejb.ratis;
 
+import io.mq.ejb.ratisfixes.GuardedServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,13 +136,23 @@ public final class ShardMembership {
         if (late.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
+        return transferTo(RaftPeerId.valueOf(peerId));
+    }
+
+    /** Gives up the leadership, also before this replica is ready to lead. Fails where it does not have it. */
+    public CompletableFuture<Void> stepDown() throws IOException {
+        return transferTo(null);
+    }
+
+    /** @param next null for whichever replica wins the election */
+    private CompletableFuture<Void> transferTo(RaftPeerId next) throws IOException {
         RaftServer server = node.server();
         return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
                 node.client(),
                 server.getId(),
                 node.group(replica.shard()),
                 node.nextCall(),
-                RaftPeerId.valueOf(peerId),
+                next,
                 TRANSFER_TIMEOUT_MILLIS)));
     }
 
@@ -170,10 +181,11 @@ public final class ShardMembership {
         LogEnd end = status.end();
         // The engine refuses an empty log's own end here, and takes zeros for it.
         TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
-        var unused = server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                .setServerRequest(node.request(replica.shard(), goneLeader, server.getId(), node.nextCall()))
-                .setLeaderLastEntry(last.toProto())
-                .build());
+        var unused = GuardedServer.of(server)
+                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(node.request(replica.shard(), goneLeader, server.getId(), node.nextCall()))
+                        .setLeaderLastEntry(last.toProto())
+                        .build());
     }
 
     private static CompletableFuture<Void> outcome(CompletableFuture<RaftClientReply> reply) {

@@ -1,5 +1,6 @@
 package io.mq.ejb.ratis;
 
+import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -36,6 +37,9 @@ public final class ShardReplica {
 
     /** What a replica may lack that keeps up: more than are under way to it. */
     static final long LAG_ENTRIES_MAX = 100;
+
+    /** To close the log, and to read all of it again: it may have a gibibyte. */
+    private static final Duration REOPEN_TIMEOUT = RatisNode.CLOSE_TIMEOUT.multipliedBy(2);
 
     private final RatisNode node;
     private final String shard;
@@ -105,9 +109,8 @@ public final class ShardReplica {
     }
 
     /**
-     * Whether the others count this replica as a voter, and the engine has not let it vote yet: it does so for one that joins
-     * when the leader counts it among those that have caught up, which an observer never is, and for one that was opened as an
-     * observer. For a moment that is as it should be.
+     * Whether the others count this replica as a voter, and Ratis still waits for the leader to say that it has caught up. A
+     * leader never says so to a replica that it has added as an observer. For a moment that is as it should be.
      */
     public boolean isVoterByNameOnly() {
         try {
@@ -116,10 +119,7 @@ public final class ShardReplica {
             boolean isVoter = replicas.getPreviousPeers().isEmpty()
                     && replicas.getCurrentPeers().stream()
                             .anyMatch(peer -> peer.getId().equals(division.getId()));
-            DivisionInfo info = division.getInfo();
-            return isVoter
-                    && (info.getCurrentRole() == RaftPeerRole.LISTENER
-                            || info.getLifeCycleState() == LifeCycle.State.STARTING);
+            return isVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
         } catch (IOException e) {
             return false;
         }
@@ -132,10 +132,12 @@ public final class ShardReplica {
         RatisLog log = node.log(shard);
         log.reopening();
         try {
-            require(server.groupManagement(GroupManagementRequest.newRemove(
-                    node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
-            require(server.groupManagement(
-                    GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, false)));
+            Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
+                require(server.groupManagement(GroupManagementRequest.newRemove(
+                        node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
+                require(server.groupManagement(
+                        GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, false)));
+            });
             log.reopened();
         } catch (IOException | RuntimeException e) {
             // The engine may hold its files, so that only a restart helps.
@@ -194,6 +196,15 @@ public final class ShardReplica {
                         .filter(each ->
                                 leader != null && each.getServer().getId().equals(leader.toByteString()))
                         .anyMatch(each -> each.getCommitIndex() - info.getLastAppliedIndex() <= LAG_ENTRIES_MAX);
+    }
+
+    /** How far a replica has applied its log, and how far it knows the log to be committed. */
+    public record Progress(long appliedIndex, long commitIndex) {}
+
+    public Progress progress() throws IOException {
+        Division division = division();
+        return new Progress(
+                division.getInfo().getLastAppliedIndex(), division.getRaftLog().getLastCommittedIndex());
     }
 
     /** How long ago this replica heard from the leader that it follows; very long ago where it follows none. */

@@ -1,256 +1,290 @@
 package io.mq.ejb.ratisfixes;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ConcurrentUtils;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * What a follower's engine is sent to append, one request after the other: where a new leader has begun to send before what
- * the former one sent is taken, Ratis 3.2.2 puts the two in any order, or one of them in twice.
+ * Orders the requests that one follower's log receives. Ratis 3.2.2 checks an append against the log, accepts it, and writes it
+ * later, by way of the common pool. Until then it checks other requests against a log that is about to change, so this class keeps
+ * these rules (docs/decisions/0013):
  *
- * <p>Entries that it is just writing do not come to it again: whoever sends these, alone or with more behind them, is
- * answered once they are written and the request was looked at anew. Ratis takes a request for one that is under way where
- * both begin with the same index, and then says that it has all of it, be it longer.
- *
- * <p>It is given no more while it has much to apply: Ratis takes what a leader sends as fast as the disk is, keeps in memory
- * what is not applied, and a replica that follows up on an hour of others' work would run out of it.
- *
- * <p>Where an append has failed, or a checkpoint has taken the place of one that is under way, Ratis tries no later one of the
- * replica; the replica {@linkplain Followed#appendsHaveEnded is told}.
+ * <ul>
+ *   <li>Appends reach Ratis in the order of their arrival. One waits for unfinished appends that overlap it or come from a
+ *       leader of another term.
+ *   <li>A request without entries does not advance the commit index while an append is unfinished.
+ *   <li>Votes and elections wait until the log has all accepted entries.
+ *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those in memory.
+ * </ul>
  *
  * <p>Safe for use by any thread.
  */
-final class AppendsInTurn {
+public final class AppendsInTurn {
 
-    /** What was sent to one replica, as long as its log is open. */
-    private static final class Turn {
+    /** A leader has two appends outstanding, but sends more after each timeout. They would fill a stuck follower's heap. */
+    static final int UNFINISHED_MAX = 6;
 
-        /** Held while the engine takes a request, but not while it writes. */
-        private final Object taking = new Object();
+    private static final long POLL_MILLIS = 5;
 
-        /** What is to come to the engine, in this order. Guarded by {@link #taking}, as is the rest. */
-        private final Queue<Append> line = new ArrayDeque<>();
+    /** By then the candidate has asked again, or has won without this replica. */
+    private static final long VOTE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-        private final UnappliedEntries unapplied = new UnappliedEntries();
+    /** Not the common pool: Ratis may block while it accepts an append, and needs that pool to write one. */
+    private static final Executor LATER = CompletableFuture.delayedExecutor(
+            POLL_MILLIS,
+            TimeUnit.MILLISECONDS,
+            Executors.newCachedThreadPool(ConcurrentUtils.newThreadFactory("mq-appends")));
 
-        /** Whether it is looked later whether there is room. */
-        private boolean isLookingAgain;
+    private final Consumer<Throwable> onAppendsEnded;
 
-        /** What is being written, or waits for that. Guarded by {@code this}. */
-        private final List<Append> underWay = new ArrayList<>();
+    /** Held while Ratis checks a request, but not while it writes. Guards the fields below. */
+    private final Lock checking = new ReentrantLock();
 
-        /** @return what has to end before */
-        synchronized CompletableFuture<?>[] enter(Append added) {
-            CompletableFuture<?>[] before = underWay.stream()
-                    .filter(each -> each.overlaps(added))
-                    .map(Append::reply)
-                    .toArray(CompletableFuture[]::new);
-            underWay.add(added);
-            return before;
-        }
+    private final Condition appendFinished = checking.newCondition();
+    private final Queue<Append> waiting = new ArrayDeque<>();
 
-        synchronized void leave(Append ended) {
-            // To compare the requests would be to compare all their bytes.
-            underWay.removeIf(each -> each == ended);
-        }
+    /** Passed to Ratis and not answered yet. */
+    private final List<Append> accepted = new ArrayList<>();
 
-        synchronized List<Append> underWay() {
-            return List.copyOf(underWay);
-        }
-    }
+    private final UnappliedEntries unapplied = new UnappliedEntries();
+    private boolean isRetryScheduled;
+
+    /** 0 until the first append. */
+    private long unappliedBytesMax;
 
     private record Append(
+            RaftServer server,
+            Division replica,
             AppendEntriesRequestProto request,
-            CompletableFuture<AppendEntriesReplyProto> reply,
-            Turn turn,
-            Division replica) {
+            CompletableFuture<AppendEntriesReplyProto> reply) {
 
         long firstIndex() {
             return request.getEntries(0).getIndex();
         }
 
-        long lastIndex() {
-            return request.getEntries(request.getEntriesCount() - 1).getIndex();
+        TermIndex last() {
+            return TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
         }
 
-        boolean overlaps(Append other) {
-            return firstIndex() <= other.lastIndex() && other.firstIndex() <= lastIndex();
+        boolean conflictsWith(Append other) {
+            return request.getLeaderTerm() != other.request.getLeaderTerm()
+                    || (firstIndex() <= other.last().getIndex() && other.firstIndex() <= last().getIndex());
         }
     }
 
-    /** Until some of what is unapplied may have been applied. */
-    private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
-
-    private final RaftServer engine;
-
-    /** What a replica may have taken and not applied, where there is something that it can apply. */
-    private final long unappliedBytesMax;
-
-    /** By replica: one whose log is opened anew begins with nothing under way. Guarded by itself. */
-    private final Map<Division, Turn> turns = new WeakHashMap<>();
-
-    AppendsInTurn(RaftServer engine) {
-        this.engine = engine;
-        // As much as the replica's log may keep in memory anyway.
-        this.unappliedBytesMax = Log.segmentCacheSizeMax(engine.getProperties()).getSize();
+    /** @param onAppendsEnded is told when Ratis will append nothing more until the log is reopened */
+    public AppendsInTurn(Consumer<Throwable> onAppendsEnded) {
+        this.onAppendsEnded = onAppendsEnded;
     }
 
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto sent) throws IOException {
-        if (sent.getEntriesCount() == 0) {
-            return engine.appendEntriesAsync(sent);
-        }
-        Division replica = replica(sent.getServerRequest());
-        AppendEntriesRequestProto request = asLogged(sent, replica.getStateMachine());
+    /** @throws IOException where too many appends are unfinished; the leader sends this one again */
+    CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, Division replica, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
-            // Whoever has sent a piece waits for the answer to entries, and not to a heartbeat.
-            return engine.appendEntriesAsync(request)
-                    .thenApply(reply -> reply.toBuilder().setIsHearbeat(false).build());
+            return heartbeat(server, request);
         }
-        Turn turn = turn(replica);
-        Append append = new Append(request, new CompletableFuture<>(), turn, replica);
-        CompletableFuture<?>[] before = turn.enter(append);
-        var whenAnswered = append.reply.whenComplete((answer, failure) -> turn.leave(append));
-        if (before.length == 0) {
-            standInLine(append);
-        } else {
-            var whenWritten = CompletableFuture.allOf(before).whenCompleteAsync((done, failure) -> standInLine(append));
+        Append append = new Append(server, replica, committingOnlyItsEntries(request), new CompletableFuture<>());
+        checking.lock();
+        try {
+            if (waiting.size() + accepted.size() >= UNFINISHED_MAX) {
+                throw new IOException("this replica has yet to write %d earlier appends".formatted(UNFINISHED_MAX));
+            }
+            waiting.add(append);
+        } finally {
+            checking.unlock();
         }
+        passWaiting();
         return append.reply;
     }
 
-    private static AppendEntriesRequestProto asLogged(AppendEntriesRequestProto sent, StateMachine replica)
-            throws IOException {
-        AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
-                ? owner.largeContents().keep(sent)
-                : sent;
-        return replica instanceof Payloads.Keeper keeper && keeper.isKeepingPayloads() ? Payloads.apart(rest) : rest;
+    /** Without a previous entry, Ratis commits one index beyond the request's last, where an obsolete entry may be. */
+    private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
+        long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
+        return request.hasPreviousLog() || request.getLeaderCommit() <= last
+                ? request
+                : request.toBuilder().setLeaderCommit(last).build();
     }
 
     /**
-     * Says that a replica has taken over a checkpoint: the engine has forgotten what waited to be written and answers none of
-     * it, and nothing is to wait for that.
+     * Ratis takes an accepted entry for the request's previous one, and then commits what is on its disk at that index: perhaps an
+     * entry of an earlier term that the accepted one is about to replace. A heartbeat never waits, or the leader would step down.
      */
-    void tookOverCheckpoint(RaftRpcRequestProto request) throws IOException {
-        Division replica = replica(request);
-        List<Append> forgotten = turn(replica).underWay();
-        if (forgotten.isEmpty()) {
-            return;
+    private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
+            throws IOException {
+        if (checking.tryLock()) {
+            try {
+                if (accepted.isEmpty()) {
+                    return server.appendEntriesAsync(request);
+                }
+            } finally {
+                checking.unlock();
+            }
         }
-        IOException why = new IOException("a checkpoint was taken over meanwhile");
-        // The last first: what waits for another one is not to be passed on when that ends.
-        for (int i = forgotten.size() - 1; i >= 0; i--) {
-            forgotten.get(i).reply.completeExceptionally(why);
-        }
-        tell(replica, why);
+        return server.appendEntriesAsync(
+                request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
     }
 
-    private Turn turn(Division replica) {
-        synchronized (turns) {
-            return turns.computeIfAbsent(replica, none -> new Turn());
+    /**
+     * Has Ratis vote, or start an election, once its log has all accepted entries. Otherwise it could acknowledge an entry to the
+     * old leader after voting for a candidate that lacks it.
+     *
+     * @throws IOException where the log does not get them soon
+     */
+    <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
+        long start = System.nanoTime();
+        checking.lock();
+        try {
+            while (!accepted.stream().allMatch(each -> each.replica.getRaftLog().contains(each.last()))) {
+                if (System.nanoTime() - start > VOTE_WAIT_NANOS) {
+                    throw new IOException("this replica takes no part in an election while it appends to its log");
+                }
+                var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            return decision.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while an election waited for appends");
+        } finally {
+            checking.unlock();
         }
     }
 
-    private Division replica(RaftRpcRequestProto request) throws IOException {
-        return engine.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
-    }
-
-    private void standInLine(Append append) {
-        synchronized (append.turn.taking) {
-            append.turn.line.add(append);
+    /** Fails all unfinished appends: Ratis drops its write queue when it installs a snapshot, and never answers them. */
+    void snapshotInstalled() {
+        List<Append> dropped = new ArrayList<>();
+        checking.lock();
+        try {
+            dropped.addAll(accepted);
+            dropped.addAll(waiting);
+            accepted.clear();
+            waiting.clear();
+        } finally {
+            checking.unlock();
         }
-        passNext(append.turn);
+        if (!dropped.isEmpty()) {
+            IOException why = new IOException("a checkpoint was taken over meanwhile");
+            dropped.forEach(each -> each.reply.completeExceptionally(why));
+            onAppendsEnded.accept(why);
+        }
     }
 
-    /** Gives the engine what is next, as long as there is room. */
-    private void passNext(Turn turn) {
+    private void passWaiting() {
         while (true) {
             Append next;
             CompletableFuture<AppendEntriesReplyProto> answer;
-            synchronized (turn.taking) {
-                next = turn.line.peek();
-                if (next == null) {
+            checking.lock();
+            try {
+                next = waiting.peek();
+                if (next == null || accepted.stream().anyMatch(next::conflictsWith)) {
                     return;
                 }
                 if (!hasRoom(next)) {
-                    lookAgain(turn);
+                    scheduleRetry();
                     return;
                 }
-                turn.line.remove();
-                if (next.reply.isDone()) {
-                    continue;
-                }
+                accepted.add(waiting.remove());
                 answer = pass(next);
-                turn.unapplied.took(next.firstIndex(), next.lastIndex(), next.request.getSerializedSize());
+                unapplied.took(next.firstIndex(), next.last().getIndex(), next.request.getSerializedSize());
+            } finally {
+                checking.unlock();
             }
-            answer(next, answer);
+            finishWhenAnswered(next, answer);
         }
     }
 
-    /** What can be applied will be; nothing is to wait for more than that, which what comes next may decide on. */
+    /** Uncommitted entries never hold back an append, which may be the one that commits them. */
     private boolean hasRoom(Append next) {
         DivisionInfo info = next.replica.getInfo();
         long applied = info.getLastAppliedIndex();
         return info.getLifeCycleState().isClosingOrClosed()
-                || next.turn.unapplied.bytesBehind(applied) <= unappliedBytesMax
+                || unapplied.bytesBehind(applied) <= unappliedBytesMax(next.server)
                 || applied >= next.replica.getRaftLog().getLastCommittedIndex();
     }
 
-    private void lookAgain(Turn turn) {
-        if (turn.isLookingAgain) {
+    /** As much as the log may keep in memory anyway. */
+    private long unappliedBytesMax(RaftServer server) {
+        if (unappliedBytesMax == 0) {
+            unappliedBytesMax = Log.segmentCacheSizeMax(server.getProperties()).getSize();
+        }
+        return unappliedBytesMax;
+    }
+
+    private void scheduleRetry() {
+        if (isRetryScheduled) {
             return;
         }
-        turn.isLookingAgain = true;
+        isRetryScheduled = true;
         LATER.execute(() -> {
-            synchronized (turn.taking) {
-                turn.isLookingAgain = false;
+            checking.lock();
+            try {
+                isRetryScheduled = false;
+            } finally {
+                checking.unlock();
             }
-            passNext(turn);
+            passWaiting();
         });
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> pass(Append append) {
+    private static CompletableFuture<AppendEntriesReplyProto> pass(Append append) {
         try {
-            return engine.appendEntriesAsync(append.request);
+            return append.server.appendEntriesAsync(append.request);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static void answer(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
-        // What the engine refuses at once, before it appends anything, is in nothing's way.
-        boolean isTaken = !answer.isCompletedExceptionally();
-        var unused = answer.whenComplete((answered, failure) -> {
+    private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
+        // A refusal before anything is appended does not affect later appends.
+        boolean isRefused = answer.isCompletedExceptionally();
+        var unused = answer.whenComplete((reply, failure) -> {
+            // Before the reply: the heartbeat that follows it brings the commit index.
+            boolean isAwaited = remove(append);
             if (failure == null) {
-                append.reply.complete(answered);
-                return;
+                append.reply.complete(reply);
+            } else {
+                append.reply.completeExceptionally(failure);
+                if (!isRefused) {
+                    onAppendsEnded.accept(JavaUtils.unwrapCompletionException(failure));
+                }
             }
-            append.reply.completeExceptionally(failure);
-            if (isTaken) {
-                tell(append.replica, failure instanceof CompletionException ? failure.getCause() : failure);
+            if (isAwaited) {
+                passWaiting();
             }
         });
     }
 
-    private static void tell(Division replica, Throwable why) {
-        if (replica.getStateMachine() instanceof Followed followed) {
-            followed.appendsHaveEnded(why);
+    /** @return whether other appends wait */
+    private boolean remove(Append finished) {
+        checking.lock();
+        try {
+            // To compare the requests would be to compare all their bytes.
+            accepted.removeIf(each -> each == finished);
+            appendFinished.signalAll();
+            return !waiting.isEmpty();
+        } finally {
+            checking.unlock();
         }
     }
 }

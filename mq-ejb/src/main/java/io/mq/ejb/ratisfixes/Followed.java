@@ -19,6 +19,6 @@ public interface Followed {
      */
     boolean isTakingRequests();
 
-    /** Says that the engine appends nothing more to this replica's log until it is opened anew. */
-    void appendsHaveEnded(Throwable why);
+    /** Orders the requests to this replica's log, from when the log is opened until it is closed. */
+    AppendsInTurn appends();
 }

@@ -2,8 +2,11 @@ package io.mq.ejb.ratisfixes;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -15,6 +18,9 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
@@ -24,47 +30,85 @@ import org.apache.ratis.util.ProtoUtils;
  * request is; the new replica would stand for election before it has a vote, find that it has none, and end.
  * Nor does it take anything for a replica whose log is just being opened or closed.
  */
-final class GuardedServer {
+public final class GuardedServer {
 
     private GuardedServer() {}
 
-    static RaftServer of(RaftServer server) {
-        AppendsInTurn appends = new AppendsInTurn(server);
+    public static RaftServer of(RaftServer server) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
-                    if (arguments != null && arguments.length == 1) {
-                        Optional<RaftRpcRequestProto> head = head(arguments[0]);
-                        if (head.isPresent()) {
-                            requireRecipient(server, head.get());
-                        }
-                        if (method.getName().equals("appendEntriesAsync")
-                                && arguments[0] instanceof AppendEntriesRequestProto request) {
-                            return appends.append(request);
-                        }
-                    }
-                    try {
-                        Object answer = method.invoke(server, arguments);
-                        if (answer instanceof InstallSnapshotReplyProto reply
-                                && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-                            appends.tookOverCheckpoint(((InstallSnapshotRequestProto) arguments[0]).getServerRequest());
-                        }
-                        return answer;
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
+                    Optional<RaftRpcRequestProto> head =
+                            arguments != null && arguments.length == 1 ? head(arguments[0]) : Optional.empty();
+                    return head.isPresent()
+                            ? guard(server, recipient(server, head.get()), method, arguments[0])
+                            : invoke(server, method, arguments);
                 });
     }
 
-    private static void requireRecipient(RaftServer server, RaftRpcRequestProto head) throws IOException {
+    @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to its caller.
+    private static Object guard(RaftServer server, Division replica, Method method, Object request) throws IOException {
+        if (!(replica.getStateMachine() instanceof Followed followed)) {
+            return invoke(server, method, request);
+        }
+        if (!followed.isTakingRequests()) {
+            throw new IOException("the log of replica %s is not open".formatted(server.getId()));
+        }
+        if (request instanceof AppendEntriesRequestProto sent
+                && method.getName().equals("appendEntriesAsync")) {
+            return append(server, replica, followed.appends(), sent);
+        }
+        if (request instanceof StartLeaderElectionRequestProto
+                || (request instanceof RequestVoteRequestProto vote && !vote.getPreVote())) {
+            return followed.appends().whenLogIsComplete(() -> invoke(server, method, request));
+        }
+        Object answer = invoke(server, method, request);
+        if (answer instanceof InstallSnapshotReplyProto reply
+                && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
+            followed.appends().snapshotInstalled();
+        }
+        return answer;
+    }
+
+    private static CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, Division replica, AppendsInTurn appends, AppendEntriesRequestProto sent)
+            throws IOException {
+        if (sent.getEntriesCount() == 0) {
+            return appends.append(server, replica, sent);
+        }
+        AppendEntriesRequestProto logged = asLogged(sent, replica.getStateMachine());
+        CompletableFuture<AppendEntriesReplyProto> reply = appends.append(server, replica, logged);
+        // A piece that is not an entry's last leaves nothing to log, but the leader expects the reply to an append.
+        return logged.getEntriesCount() > 0
+                ? reply
+                : reply.thenApply(each -> each.toBuilder().setIsHearbeat(false).build());
+    }
+
+    private static AppendEntriesRequestProto asLogged(AppendEntriesRequestProto sent, StateMachine replica)
+            throws IOException {
+        AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
+                ? owner.largeContents().keep(sent)
+                : sent;
+        return replica instanceof Payloads.Keeper keeper && keeper.isKeepingPayloads() ? Payloads.apart(rest) : rest;
+    }
+
+    private static Object invoke(RaftServer server, Method method, Object... arguments) throws IOException {
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            Throwables.throwIfUnchecked(e.getCause());
+            throw IOUtils.asIOException(e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Division recipient(RaftServer server, RaftRpcRequestProto head) throws IOException {
         RaftPeerId self = server.getId();
         if (!PieceByPiece.isFor(head.getReplyId(), self.toByteString())) {
             throw new IOException("replica %s is gone; %s is at its address now"
                     .formatted(head.getReplyId().toStringUtf8(), self));
         }
-        Division replica = server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
-        if (replica != null && replica.getStateMachine() instanceof Followed followed && !followed.isTakingRequests()) {
-            throw new IOException("the log of replica %s is not open".formatted(self));
-        }
+        return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
     }
 
     /** The head of a request from one replica to another; empty for anything else. */

@@ -10,6 +10,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.ejb.thread.ClusterThreads;
 import java.io.IOException;
 import java.io.Reader;
 import java.lang.System.Logger;
@@ -39,7 +40,8 @@ final class FirstAdministrator {
     private final Broker broker;
     private final Path file;
     private final User user;
-    private final Executor later = CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS);
+    private final Executor later = CompletableFuture.delayedExecutor(
+            RETRY_SECONDS, TimeUnit.SECONDS, ClusterThreads.few("mq-first-administrator", 1, 1));
 
     private FirstAdministrator(Broker broker, Path file, User user) {
         this.broker = broker;

@@ -1,7 +1,7 @@
 package io.mq.ejb.thread;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.core.error.Deadlines;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,8 +15,6 @@ import java.util.function.Supplier;
 
 /** How the threads of a cluster's node begin and end. */
 public final class ClusterThreads {
-
-    private static final Logger LOG = System.getLogger(ClusterThreads.class.getName());
 
     private static final long IDLE_SECONDS = 10;
 
@@ -64,7 +62,7 @@ public final class ClusterThreads {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(seconds, TimeUnit.SECONDS)) {
-                LOG.log(Level.WARNING, "Something of the cluster is still running after {0} s", seconds);
+                Deadlines.logMissed("stopping the cluster's threads", Duration.ofSeconds(seconds));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

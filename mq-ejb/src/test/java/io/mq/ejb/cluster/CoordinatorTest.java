@@ -106,6 +106,12 @@ class CoordinatorTest {
     }
 
     @Test
+    void unfitNodeIsNotAskedToStandThoughItHasMostOfTheLog() {
+        coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n3").withFitness(false)), led("n2.1", 1));
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
     void onlyTheCoordinatorOfAMajorityAsks() {
         coordinator.step("n3", List.of(NodeInfos.of("n1"), NodeInfos.of("n3")), led("n2.1", 1));
         coordinator.step("n1", List.of(NodeInfos.of("n1")), led("n2.1", 1));

@@ -65,6 +65,10 @@ final class LocalCluster implements Closeable {
         start(nodeId, data, new NioDisk(), SNAPSHOT_BYTES_PER_SECOND);
     }
 
+    void start(String nodeId, Path data, Disk disk) {
+        start(nodeId, data, disk, SNAPSHOT_BYTES_PER_SECOND);
+    }
+
     void startThrottled(String nodeId, Path data, long snapshotBytesPerSecond) {
         start(nodeId, data, new NioDisk(), snapshotBytesPerSecond);
     }

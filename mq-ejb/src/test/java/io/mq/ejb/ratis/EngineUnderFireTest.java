@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three replicas, over the engine itself, with real files and real sockets, while links, disks and power fail. A seed
+ * Three replicas, over the engine itself, with real files and real sockets, while links, disks and power fail, thread
+ * pools are late and large entries go in pieces. A seed
  * decides what happens and in which order. The threads' timing decides the rest, so a seed that fails may pass when it is
  * run again: the steps that were taken are part of the failure.
  *

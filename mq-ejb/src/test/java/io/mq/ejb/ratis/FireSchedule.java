@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** What befalls three replicas while producers are at work, step by step, and what must hold when all is well again. */
@@ -28,6 +29,7 @@ final class FireSchedule {
     private static final int ROUNDS = 3;
     private static final int STEPS_MAX = 6;
     private static final int STEP_MILLIS_MAX = 400;
+    private static final int APPEND_DELAY_MILLIS_MAX = 1_000;
     private static final int PRODUCERS = 2;
 
     /** For a leader, and for all to have what it has. */
@@ -59,7 +61,10 @@ final class FireSchedule {
         START,
         START_AGAIN,
         HAND_OVER,
-        DEPOSE
+        DEPOSE,
+        DELAY_APPENDS,
+        DELAY_APPENDS_OF_ALL,
+        SUBMIT_LARGE
     }
 
     private final ReplicaGroup group;
@@ -195,6 +200,9 @@ final class FireSchedule {
             case START, START_AGAIN -> startOne();
             case HAND_OVER -> handOver(leaderOr(one), other);
             case DEPOSE -> depose(other, one);
+            case DELAY_APPENDS -> delayAppends(running(one), own);
+            case DELAY_APPENDS_OF_ALL -> delayAppends(List.copyOf(group.running()), own);
+            case SUBMIT_LARGE -> submitLarge(leaderOr(one));
         }
     }
 
@@ -237,8 +245,28 @@ final class FireSchedule {
                 each.membership().standForElection(leader);
                 note("depose %s by %s", leader, next);
             } catch (IOException e) {
-                note("%s is ending and does not stand for election", next);
+                note("%s is ending or appending, and does not stand for election", next);
             }
+        }
+    }
+
+    /** For up to several elections. */
+    private void delayAppends(List<Replica> replicas, Random own) throws IOException {
+        for (Replica each : replicas) {
+            int millis = own.nextInt(APPEND_DELAY_MILLIS_MAX);
+            note("delay appends of %s, %d ms", each.id(), millis);
+            LateAppends.holdUntil(
+                    each, new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void submitLarge(String id) {
+        for (Replica each : running(id)) {
+            note("submit a large entry to %s", id);
+            String text = "large:" + steps.size() + " ".repeat(ReplicaGroup.LARGE_ENTRY_BYTES);
+            String remembered = RecordingStateMachine.remembered(text);
+            // Each is a producer of its own, since they have no order.
+            var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
         }
     }
 

@@ -9,6 +9,7 @@ import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RecordingStateMachine;
 import io.mq.core.tls.LiveCertificates;
 import io.mq.ejb.LoopbackPorts;
+import io.mq.ejb.ratisfixes.Payloads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class ReplicaGroup implements Closeable {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
+
+    /** Too large for the log's files under {@link #CONFIG}, so that followers get it in pieces. */
+    static final int LARGE_ENTRY_BYTES = Payloads.BYTES_MAX + 1;
+
+    /** A journal over such a log, as if another node with a higher limit had proposed the entries. */
+    private static final RaftJournalConfig WITH_LARGE_ENTRIES = new RaftJournalConfig(4 << 20, 64 << 10, 16 << 20, 4);
 
     /**
      * Tests hold on to a leader, which steps down after twice this without an answer. A node's default is too short for that
@@ -117,7 +124,7 @@ final class ReplicaGroup implements Closeable {
             }
         }
 
-        private Division division() throws IOException {
+        Division division() throws IOException {
             return node.server().getDivision(node.group(SingleReplica.SHARD));
         }
     }
@@ -283,7 +290,7 @@ final class ReplicaGroup implements Closeable {
         ShardReplica shard = new ShardReplica(node, SingleReplica.SHARD);
         Optional<ProposalRoute> route = isPassingOn ? Optional.of(new Route(shard)) : Optional.empty();
         RaftJournal journal = RaftJournal.open(
-                limits,
+                limits.equals(CONFIG) ? WITH_LARGE_ENTRIES : limits,
                 checkpoint,
                 machine,
                 figures,

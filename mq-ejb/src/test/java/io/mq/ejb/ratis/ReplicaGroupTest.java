@@ -4,6 +4,7 @@ import static io.mq.core.journal.RecordingStateMachine.command;
 import static io.mq.core.journal.RecordingStateMachine.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -162,7 +163,39 @@ class ReplicaGroupTest {
         group.awaitAgreement("after");
     }
 
-    /** The engine takes no snapshot, and so forgets nothing, where nothing was applied since the last checkpoint. */
+    /** The replica had no checkpoint when it reopened its log, and hears no commit index before it takes its first. */
+    @Test
+    void replicaGoesOnThatTakesACheckpointRightAfterReopeningItsLog() throws IOException {
+        Replica follower = group.leader();
+        submit(follower, "in the first file");
+        // A new term begins a new file, so that the first can be purged.
+        Replica leader = group.othersThan(follower).get(0);
+        group.handOverTo(leader);
+        submit(leader, "in the second");
+        group.awaitAgreement("in the second");
+        LogPosition checkpoint = follower.journal().view(position -> position).join();
+        group.isolate(follower);
+
+        follower.shard().reopen();
+        follower.journal().release(checkpoint);
+
+        group.mend();
+        submit(leader, "after");
+        group.awaitAgreement("after");
+        assertThat(follower.machine().applied()).containsExactly("in the first file", "in the second", "after");
+        await().atMost(SOON).until(() -> {
+            follower.journal().release(checkpoint);
+            return follower.division().getRaftLog().getStartIndex() > 0;
+        });
+
+        group.stop(follower);
+        assertThatThrownBy(() -> group.start(follower.id(), LogPosition.START))
+                .as("a start without that checkpoint")
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContaining("the checkpoint holds only the entries before 0");
+    }
+
+    /** Ratis takes no snapshot, and so purges nothing, where it knows of one that holds all that it has applied. */
     @Test
     void followerThatHasNothingToDoForgetsWhatIsCheckpointed() throws IOException {
         Replica leader = group.leader();

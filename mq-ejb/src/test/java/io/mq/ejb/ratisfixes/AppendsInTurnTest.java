@@ -1,6 +1,7 @@
 package io.mq.ejb.ratisfixes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -47,6 +48,8 @@ class AppendsInTurnTest {
     /** What has come to the engine, in order. */
     private final List<CompletableFuture<AppendEntriesReplyProto>> passed = new CopyOnWriteArrayList<>();
 
+    private volatile AppendEntriesRequestProto lastTaken;
+
     /** With which the engine answers at once; null where it does not. */
     private volatile IOException refusal;
 
@@ -58,14 +61,13 @@ class AppendsInTurnTest {
     /** Why nothing more is appended, as the replica was told. */
     private final List<Throwable> ends = new CopyOnWriteArrayList<>();
 
+    private final AppendsInTurn appends = new AppendsInTurn(ends::add);
+
     private final Object stateMachine = Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {StateMachine.class, Followed.class},
             (proxy, method, arguments) -> switch (method.getName()) {
-                case "appendsHaveEnded" -> {
-                    ends.add((Throwable) arguments[0]);
-                    yield null;
-                }
+                case "appends" -> appends;
                 case "isTakingRequests" -> true;
                 default -> null;
             });
@@ -89,8 +91,6 @@ class AppendsInTurnTest {
             getClass().getClassLoader(),
             new Class<?>[] {Division.class},
             (proxy, method, arguments) -> switch (method.getName()) {
-                case "hashCode" -> 1;
-                case "equals" -> proxy == arguments[0];
                 case "getStateMachine" -> stateMachine;
                 case "getInfo" -> info;
                 case "getRaftLog" -> log;
@@ -108,7 +108,7 @@ class AppendsInTurnTest {
                     yield properties;
                 }
                 case "getDivision" -> replica;
-                case "appendEntriesAsync" -> take();
+                case "appendEntriesAsync" -> take((AppendEntriesRequestProto) arguments[0]);
                 case "installSnapshot" ->
                     InstallSnapshotReplyProto.newBuilder()
                             .setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED)
@@ -116,7 +116,9 @@ class AppendsInTurnTest {
                 default -> null;
             }));
 
-    private CompletableFuture<AppendEntriesReplyProto> take() throws InterruptedException {
+    private CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)
+            throws InterruptedException {
+        lastTaken = request;
         taking.add(takingNow.incrementAndGet());
         TimeUnit.MILLISECONDS.sleep(TAKING_MILLIS);
         takingNow.decrementAndGet();
@@ -135,28 +137,60 @@ class AppendsInTurnTest {
                 .build();
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> append(int first, int last) throws IOException {
-        return server.appendEntriesAsync(AppendEntriesRequestProto.newBuilder()
+    private static AppendEntriesRequestProto.Builder request(int first, int last) {
+        return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(head())
                 .addAllEntries(IntStream.rangeClosed(first, last)
                         .mapToObj(index ->
                                 LogEntryProto.newBuilder().setIndex(index).build())
-                        .toList())
-                .build());
+                        .toList());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(int first, int last) throws IOException {
+        return server.appendEntriesAsync(request(first, last).build());
     }
 
     @Test
-    void whatBeginsTheSameWaitsUntilTheOtherIsWritten() throws IOException {
+    void whatBeginsTheSameWaitsUntilTheOtherIsWrittenAndIsNotOvertaken() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> shorter = append(1, 2);
         CompletableFuture<AppendEntriesReplyProto> longer = append(1, 5);
         CompletableFuture<AppendEntriesReplyProto> behind = append(6, 7);
-        assertThat(passed).hasSize(2);
+        assertThat(passed).hasSize(1);
         passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
-        await().atMost(SOON).until(() -> passed.size() == 3);
-        passed.get(2).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(passed).hasSize(3);
+        passed.get(1).complete(AppendEntriesReplyProto.getDefaultInstance());
         assertThat(shorter).isCompleted();
-        assertThat(longer).succeedsWithin(SOON);
+        assertThat(longer).isCompleted();
         assertThat(behind).isNotDone();
+    }
+
+    /** The earlier leader's append may be about to replace the entry that the next leader's follows. */
+    @Test
+    void appendOfAnotherTermWaitsThoughItDoesNotOverlap() throws IOException {
+        var earlier = server.appendEntriesAsync(request(1, 2).setLeaderTerm(2).build());
+        var later = server.appendEntriesAsync(request(3, 3).setLeaderTerm(3).build());
+        assertThat(passed).hasSize(1);
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(passed).hasSize(2);
+        assertThat(earlier).isCompleted();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void firstAppendOfALogCommitsNothingBeyondItsEntries() throws IOException {
+        assertThat(server.appendEntriesAsync(request(0, 2).setLeaderCommit(9).build()))
+                .isNotDone();
+        assertThat(lastTaken.getLeaderCommit()).isEqualTo(2);
+    }
+
+    @Test
+    void appendsDoNotPileUpAtAReplicaThatWritesNothing() throws IOException {
+        for (int index = 0; index < AppendsInTurn.UNFINISHED_MAX; index++) {
+            assertThat(append(index, index)).isNotDone();
+        }
+        assertThatIOException().isThrownBy(() -> append(20, 20)).withMessageContaining("has yet to write");
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(append(20, 20)).isNotDone();
     }
 
     /** The engine drops what it has not written, with all who wait for it. */

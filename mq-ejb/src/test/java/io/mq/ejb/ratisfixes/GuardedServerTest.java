@@ -8,7 +8,6 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -35,9 +34,6 @@ class GuardedServerTest {
                 if (method.getName().equals("getId")) {
                     return RaftPeerId.valueOf("n3.2");
                 }
-                if (method.getName().equals("getProperties")) {
-                    return new RaftProperties();
-                }
                 if (method.getName().equals("getDivision")) {
                     return this.division;
                 }
@@ -52,10 +48,12 @@ class GuardedServerTest {
 
     private volatile boolean isTakingRequests = true;
 
+    private final AppendsInTurn appends = new AppendsInTurn(why -> {});
+
     private final Followed stateMachine = (Followed) Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {StateMachine.class, Followed.class},
-            (proxy, method, arguments) -> isTakingRequests);
+            (proxy, method, arguments) -> method.getName().equals("appends") ? appends : (Object) isTakingRequests);
 
     private final Division division = (Division) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Division.class}, (proxy, method, arguments) -> stateMachine);

@@ -1,0 +1,86 @@
+package io.mq.core.error;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/** Bounds the wait for work that may hang, such as a close, and logs where it hangs. */
+public final class Deadlines {
+
+    private static final Logger LOG = System.getLogger(Deadlines.class.getName());
+
+    /** Work that may use files. */
+    @FunctionalInterface
+    public interface Task {
+        void run() throws IOException;
+    }
+
+    private Deadlines() {}
+
+    /**
+     * Runs a task on a thread of its own and waits for it, even where the caller is interrupted. The task is never interrupted,
+     * because the JDK then closes the file that it is using.
+     *
+     * @param activity such as "closing the broker"
+     * @throws IOException where the task throws it, or is still running after the timeout
+     */
+    public static void run(String activity, Duration timeout, Task task) throws IOException {
+        CompletableFuture<Boolean> isFinished = new CompletableFuture<>();
+        Thread thread = new Thread(() -> runAndComplete(task, isFinished), "mq: " + activity);
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            if (!isFinished
+                    .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .join()) {
+                throw new IOException(logMissed(activity, timeout) + "; the log has a thread dump");
+            }
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    private static void runAndComplete(Task task, CompletableFuture<Boolean> isFinished) {
+        try {
+            task.run();
+            isFinished.complete(true);
+        } catch (IOException | RuntimeException | Error e) {
+            isFinished.completeExceptionally(e);
+        }
+    }
+
+    /**
+     * Logs that an activity has missed its deadline, with a thread dump.
+     *
+     * @return the message without the dump
+     */
+    public static String logMissed(String activity, Duration timeout) {
+        String message = "%s has not finished within %d ms".formatted(activity, timeout.toMillis());
+        LOG.log(Level.WARNING, "{0}\n{1}", message, threadDump());
+        return message;
+    }
+
+    /** The whole stack of every thread: the one that hangs usually waits for another. */
+    public static String threadDump() {
+        StringBuilder dump = new StringBuilder();
+        Thread.getAllStackTraces().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(Comparator.comparing(Thread::getName)))
+                .forEach(each -> {
+                    dump.append("\"%s\" %s%n"
+                            .formatted(each.getKey().getName(), each.getKey().getState()));
+                    for (StackTraceElement frame : each.getValue()) {
+                        dump.append("\tat %s%n".formatted(frame));
+                    }
+                });
+        return dump.toString();
+    }
+}
