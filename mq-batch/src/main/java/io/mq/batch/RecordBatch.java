@@ -160,6 +160,13 @@ public final class RecordBatch {
         return length < HEADER_BYTES - FRAME_BYTES ? -1 : FRAME_BYTES + length;
     }
 
+    /** The size of a batch by each of the two lengths in its header, smaller first. They differ only in a damaged header. */
+    public static int[] statedSizes(ByteBuffer header) {
+        int byFrame = frameSize(header, 0);
+        int byRegion = HEADER_BYTES + Varint.getPaddedLength(header, RECORDS_LENGTH_AT);
+        return new int[] {Math.min(byFrame, byRegion), Math.max(byFrame, byRegion)};
+    }
+
     public int sizeInBytes() {
         return bytes.limit();
     }

@@ -28,6 +28,12 @@ final class BatchScanner {
 
     private boolean hasBatch;
 
+    /** Whether it steps over a batch whose header is damaged, where the next one can be found. */
+    private final boolean isTolerant;
+
+    /** The damage that it has stepped over to reach its batch; null for none. */
+    private CorruptFileException skipped;
+
     /** What the header at {@link #position} says. Not the header itself: the window it lies in is filled anew. */
     private int batchSize;
 
@@ -40,6 +46,16 @@ final class BatchScanner {
      * @param end where the last one ends
      */
     BatchScanner(Path path, DiskFile file, int position, int end) throws IOException {
+        this(path, file, position, end, false);
+    }
+
+    /** A scanner for which a damaged header does not hide the batches after it. */
+    static BatchScanner tolerant(Path path, DiskFile file, int position, int end) throws IOException {
+        return new BatchScanner(path, file, position, end, true);
+    }
+
+    private BatchScanner(Path path, DiskFile file, int position, int end, boolean isTolerant) throws IOException {
+        this.isTolerant = isTolerant;
         this.path = path;
         this.file = file;
         this.end = end;
@@ -55,6 +71,48 @@ final class BatchScanner {
     }
 
     private void load() throws IOException {
+        skipped = null;
+        try {
+            loadHeader();
+        } catch (CorruptFileException damage) {
+            if (!isTolerant || !tryStepOver()) {
+                throw damage;
+            }
+            skipped = damage;
+        }
+    }
+
+    /**
+     * A header states its batch's size twice, so one of the two survives a flipped bit. Searching for the next header instead could
+     * find one inside a payload.
+     */
+    private boolean tryStepOver() throws IOException {
+        int damagedAt = position;
+        int at = position - windowStart;
+        if (window.limit() - at < RecordBatch.HEADER_BYTES) {
+            return false;
+        }
+        int[] sizes = RecordBatch.statedSizes(window.slice(at, RecordBatch.HEADER_BYTES));
+        for (int size : sizes) {
+            if (size >= RecordBatch.HEADER_BYTES && size < end - damagedAt && tryLoadAt(damagedAt + size)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean tryLoadAt(int candidate) throws IOException {
+        position = candidate;
+        fill();
+        try {
+            loadHeader();
+            return true;
+        } catch (CorruptFileException e) {
+            return false;
+        }
+    }
+
+    private void loadHeader() throws IOException {
         hasBatch = position < end;
         if (!hasBatch) {
             return;
@@ -102,6 +160,10 @@ final class BatchScanner {
         return batchBaseOffset;
     }
 
+    long batchNextOffset() {
+        return batchNextOffset;
+    }
+
     long appendTimeMillis() {
         return appendTimeMillis;
     }
@@ -132,6 +194,13 @@ final class BatchScanner {
     void seek(long offset) throws IOException {
         while (hasBatch() && batchNextOffset <= offset) {
             advance();
+        }
+    }
+
+    /** After a {@link #seek}: throws where the offset lies in a batch that was stepped over. */
+    void requireNotSkipped(long offset) throws CorruptFileException {
+        if (skipped != null && offset < batchBaseOffset) {
+            throw skipped;
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * One file of a partition's log, named by the offset of its first record, with its two indexes beside it. Batches
@@ -206,12 +207,12 @@ final class LogSegment {
     }
 
     /**
-     * Reads whole batches, each checked, starting with the one that holds the cursor's offset.
+     * Reads whole batches, each checked, starting with the one that holds the cursor's offset and ending before a damaged one.
      *
      * @param bytesMax what to stay below, except that the first batch is always read
      * @param buffers gives an empty buffer of a size, for the slice to be in
      * @return the batches; empty where the segment ends before the cursor
-     * @throws CorruptFileException where a batch is damaged or missing
+     * @throws CorruptFileException where the first batch is damaged or missing
      */
     LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers) throws IOException {
         int end = size;
@@ -261,9 +262,16 @@ final class LogSegment {
             }
             // A length that cannot be makes the check fail on what is there instead.
             int bounded = length < 0 || length > rest ? rest : length;
-            RecordBatch batch = check(bytes.slice(at, bounded), position + at, expected);
-            batches.add(batch);
-            expected = batch.nextOffset();
+            try {
+                batches.add(check(bytes.slice(at, bounded), position + at, expected));
+            } catch (CorruptFileException e) {
+                if (batches.isEmpty()) {
+                    throw e;
+                }
+                // The read that begins at this batch reports it.
+                break;
+            }
+            expected = batches.get(batches.size() - 1).nextOffset();
             at += bounded;
         }
         return batches;
@@ -302,12 +310,13 @@ final class LogSegment {
     private int find(OpenFiles.Lease lease, long offset, int end) throws IOException {
         BatchScanner scanner = scannerBefore(lease, offset, end);
         scanner.seek(offset);
+        scanner.requireNotSkipped(offset);
         return scanner.position();
     }
 
     /** A scanner that stands at or before the batch that holds {@code offset}. */
     private BatchScanner scannerBefore(OpenFiles.Lease lease, long offset, int end) throws IOException {
-        return new BatchScanner(file, lease.file(), indexes(lease).positionBefore(offset), end);
+        return BatchScanner.tolerant(file, lease.file(), indexes(lease).positionBefore(offset), end);
     }
 
     private SegmentIndexes indexes(OpenFiles.Lease lease) throws IOException {
@@ -327,7 +336,7 @@ final class LogSegment {
             return;
         }
         missing.delete();
-        BatchScanner scanner = new BatchScanner(file, lease.file(), 0, size);
+        BatchScanner scanner = BatchScanner.tolerant(file, lease.file(), 0, size);
         for (; scanner.hasBatch(); scanner.advance()) {
             missing.add(scanner.position(), scanner.batchBaseOffset(), scanner.appendTimeMillis());
         }
@@ -343,7 +352,8 @@ final class LogSegment {
         int end = size;
         try (OpenFiles.Lease lease = files.acquire(file)) {
             long from = indexes(lease).offsetBefore(timeMillis, baseOffset);
-            BatchScanner scanner = scannerBefore(lease, from, end);
+            BatchScanner scanner =
+                    new BatchScanner(file, lease.file(), indexes(lease).positionBefore(from), end);
             for (; scanner.hasBatch(); scanner.advance()) {
                 if (scanner.appendTimeMillis() >= timeMillis) {
                     return scanner.batchBaseOffset();
@@ -355,18 +365,28 @@ final class LogSegment {
 
     /** When the record of an offset was appended; empty where this segment ends before it. */
     OptionalLong findAppendTime(long offset) throws IOException {
+        return findInHeader(offset, BatchScanner::appendTimeMillis);
+    }
+
+    /** The offset after the batch that holds an offset, damaged or not; empty where this segment ends before it. */
+    OptionalLong findBatchEnd(long offset) throws IOException {
+        return findInHeader(offset, at -> offset < at.batchBaseOffset() ? at.batchBaseOffset() : at.batchNextOffset());
+    }
+
+    /** Asks the header of the batch that holds an offset or, where that header is damaged, the next one. */
+    private OptionalLong findInHeader(long offset, ToLongFunction<BatchScanner> field) throws IOException {
         int end = size;
         try (OpenFiles.Lease lease = files.acquire(file)) {
             BatchScanner scanner = scannerBefore(lease, offset, end);
             scanner.seek(offset);
-            return scanner.hasBatch() ? OptionalLong.of(scanner.appendTimeMillis()) : OptionalLong.empty();
+            return scanner.hasBatch() ? OptionalLong.of(field.applyAsLong(scanner)) : OptionalLong.empty();
         }
     }
 
     /** When the first record of this segment was appended. */
     long firstAppendTime() throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
-            return new BatchScanner(file, lease.file(), 0, size).appendTimeMillis();
+            return BatchScanner.tolerant(file, lease.file(), 0, size).appendTimeMillis();
         }
     }
 

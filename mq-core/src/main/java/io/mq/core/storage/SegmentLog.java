@@ -391,6 +391,17 @@ public final class SegmentLog {
         }
     }
 
+    /** For an offset that {@link #read} found damaged: the next one that may be readable. */
+    public long endOfDamage(long offset) {
+        try {
+            return offset < start
+                    ? offset + 1
+                    : segments.with(offset).findBatchEnd(offset).orElse(offset + 1);
+        } catch (IOException e) {
+            return offset + 1;
+        }
+    }
+
     /** The pieces that retention may give up, oldest first. */
     public List<LogPiece> pieces() {
         LogSegment[] all = segments.all();

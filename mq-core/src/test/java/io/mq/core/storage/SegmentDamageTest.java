@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.management.ThreadMXBean;
-import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
@@ -54,9 +53,8 @@ class SegmentDamageTest {
         }
     }
 
-    /** A damaged header hides where the batches behind it start, up to the next entry of the index. */
     @Test
-    void flippedBitOfASegmentIsFoundByWhoReadsItAndThoseWhoMustPassIt() throws Exception {
+    void flippedBitOfASegmentCostsOnlyItsOwnBatch() throws Exception {
         flipABitOfEveryByte(".log", (file, content, at) -> {
             LogFixture found = fixture.reopened(checkpoint);
             long damagedOffset = NumberedFile.numberOf(file) + at / 128;
@@ -65,9 +63,8 @@ class SegmentDamageTest {
                     .isInstanceOf(CorruptFileException.class)
                     .hasMessageContaining("%s@%d: batch ", file, at / 128 * 128);
             assertThat(catchThrowable(() -> found.payloadsFrom(0, 5000))).isInstanceOf(CorruptFileException.class);
-            int nextIntact = at % 128 < RecordBatch.HEADER_BYTES
-                    ? (int) NumberedFile.numberOf(file) + 16
-                    : (int) damagedOffset + 1;
+            int nextIntact = (int) damagedOffset + 1;
+            assertThat(found.log().endOfDamage(damagedOffset)).isEqualTo(nextIntact);
             if (nextIntact < RECORDS) {
                 assertThat(found.payloadsFrom(nextIntact, 1)).isEqualTo(expected(nextIntact, RECORDS));
             }
@@ -82,7 +79,7 @@ class SegmentDamageTest {
             List<String> read = new ArrayList<>();
             Throwable end = catchThrowable(() -> found.readInto(read, 0, 300));
             assertThat(end).isInstanceOf(CorruptFileException.class);
-            assertThat(read).isEqualTo(expected(0, read.size()));
+            assertThat(read).isEqualTo(expected(0, (int) NumberedFile.numberOf(file) + at / 128));
         });
     }
 
