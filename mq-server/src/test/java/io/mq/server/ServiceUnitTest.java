@@ -20,7 +20,10 @@ class ServiceUnitTest {
     @Test
     void nodeIsStartedAgainUntilItCanRunUnlessAPersonIsNeeded() throws IOException {
         String waitingForAPerson = Stream.of(
-                        StartupFailure.BAD_CONFIGURATION, StartupFailure.NEWER_DATA_FORMAT, StartupFailure.CORRUPT_DATA)
+                        StartupFailure.BAD_CONFIGURATION,
+                        StartupFailure.NEWER_DATA_FORMAT,
+                        StartupFailure.CORRUPT_DATA,
+                        StartupFailure.HEAP_TOO_SMALL)
                 .map(failure -> Integer.toString(failure.exitStatus()))
                 .collect(Collectors.joining(" "));
         String[] sections = Files.readString(UNIT).split("\n\\[Service]\n");

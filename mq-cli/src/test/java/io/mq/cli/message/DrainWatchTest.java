@@ -28,7 +28,7 @@ class DrainWatchTest {
 
         assertThat(watch.isDrained(group(0, 1, ""), ofSeconds(4))).isFalse();
         assertThat(watch.isDrained(group(2_000, 1, PAUSE), ofSeconds(5))).isFalse();
-        assertThat(watch.isDrained(group(2_000, 1, PAUSE), ofSeconds(600))).isFalse();
+        assertThat(watch.isDrained(group(2_000, 1, PAUSE), ofSeconds(599))).isFalse();
 
         assertThat(notes).containsExactly("mq: waiting: 1 message leased, 0 delayed", "mq: waiting: " + PAUSE);
         assertThat(watch.isDrained(group(0, 0, ""), ofSeconds(601))).isTrue();

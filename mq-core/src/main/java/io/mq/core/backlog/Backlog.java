@@ -37,9 +37,9 @@ import java.util.stream.Stream;
  */
 public final class Backlog {
     /** The number of the page that has all but the slots. */
-    private static final long HEAD = -1;
+    static final long HEAD = -1;
 
-    private static final int EMPTY_HEAP_BYTES = 1100;
+    static final int EMPTY_HEAP_BYTES = 1100;
     private static final List<Status> UNSETTLED =
             Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
 
@@ -51,6 +51,11 @@ public final class Backlog {
     private final History history = new History();
     private final Transitions transitions;
     private long next;
+
+    /** What {@link #needing} was last asked and where it found some, so that each step of a copy need not begin anew. No state. */
+    private Place lastLimit;
+
+    private long lastNeeding;
 
     /**
      * What a lease would find.
@@ -198,7 +203,7 @@ public final class Backlog {
 
     /** The lowest offset of a log that has to stay until its record is copied; {@link Long#MAX_VALUE} for none. */
     public synchronized long firstNeeded(PartitionId log) {
-        return needed(log, Long.MAX_VALUE)
+        return needed(log, Long.MAX_VALUE, 0)
                 .mapToLong(need -> need.place.offset())
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -206,7 +211,17 @@ public final class Backlog {
 
     /** Some of the records that keep a log from starting at an offset, each as the content of its message. */
     public synchronized List<Item> needing(PartitionId log, long start, int max) {
-        return needed(log, start)
+        Place limit = new Place(log, start);
+        long from = limit.equals(lastLimit) ? lastNeeding : 0;
+        List<Item> items = needing(log, start, max, from);
+        items = items.isEmpty() && from > 0 ? needing(log, start, max, 0) : items;
+        lastLimit = limit;
+        lastNeeding = items.isEmpty() ? 0 : items.get(0).offset();
+        return items;
+    }
+
+    private List<Item> needing(PartitionId log, long start, int max, long fromOffset) {
+        return needed(log, start, fromOffset)
                 .filter(need -> !goesWith(need.slot, log, start))
                 .limit(max)
                 .map(need -> itemOf(need.slot, need.place))
@@ -215,8 +230,8 @@ public final class Backlog {
 
     private record Need(Slot slot, Place place) {}
 
-    private Stream<Need> needed(PartitionId log, long start) {
-        return slots.all().mapMulti((slot, needs) -> {
+    private Stream<Need> needed(PartitionId log, long start, long fromOffset) {
+        return slots.from(fromOffset).mapMulti((slot, needs) -> {
             Place content = slot.content(id.partition());
             if (content.isBefore(log, start) && needsRecord(slot)) {
                 needs.accept(new Need(slot, content));

@@ -1,5 +1,7 @@
 package io.mq.core.backlog;
 
+import java.nio.ByteBuffer;
+
 /**
  * What the state of queues takes of the heap, in estimated bytes.
  *
@@ -23,6 +25,17 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
     public static Footprint ofReason(String reason) {
         long bytes = SharedValues.ENTRY_HEAP_BYTES + Notes.HEAP_BYTES + 2L * reason.length();
         return new Footprint(bytes, bytes, bytes + 2L * reason.length(), 2L * reason.length());
+    }
+
+    /** Of one page of a checkpoint once it is loaded, without the keys, which pages have in common. */
+    public static Footprint ofPage(long number, ByteBuffer page) {
+        if (number == Backlog.HEAD) {
+            // History and brake take several times their packed size.
+            return of(Backlog.EMPTY_HEAP_BYTES + 6L * page.remaining());
+        }
+        Slots slots = new Slots();
+        slots.load(page);
+        return slots.footprint();
     }
 
     public Footprint plus(Footprint other) {

@@ -46,6 +46,7 @@ final class BrokerAssembly {
     private final Optional<ClusterSeat> seat;
     private final Keyring keyring;
     private final MemoryBudget memory;
+    private final RecoveryMemory recoveryMemory;
     private final Figures figures = new Figures();
     private final Damage damage = new Damage();
 
@@ -69,6 +70,7 @@ final class BrokerAssembly {
         this.memory = new MemoryBudget(config.memory());
         // The cache evicts by itself, and is full after the first few batches.
         memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
+        this.recoveryMemory = new RecoveryMemory(config.memory().heapBytes());
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
     }
 
@@ -162,6 +164,7 @@ final class BrokerAssembly {
                 place,
                 store,
                 journals(shard, dataPlatform),
+                recoveryMemory,
                 state -> listener);
     }
 

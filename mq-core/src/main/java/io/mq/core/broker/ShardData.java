@@ -86,16 +86,17 @@ public final class ShardData implements Closeable {
      * @param listenerOf makes the listener that is told of what happens after the recovery
      * @throws StartupException saying what stands in the way
      */
-    public static ShardData open(
+    static ShardData open(
             ShardDataConfig config,
             Platform platform,
             ShardDirectory directory,
             CheckpointStore store,
             JournalSource journals,
+            RecoveryMemory memory,
             Function<ShardState, StateListener> listenerOf) {
         LogStorage storage = LogStorage.on(platform.disk(), config.openFilesMax(), config.tailBytesMax());
         try {
-            return recover(platform, directory, store, storage, journals, listenerOf);
+            return recover(platform, directory, store, storage, journals, memory, listenerOf);
         } catch (CorruptFileException e) {
             throw new StartupException(StartupFailure.CORRUPT_DATA, "stored data is damaged: " + e.getMessage(), e);
         } catch (DiskFullException e) {
@@ -114,10 +115,12 @@ public final class ShardData implements Closeable {
             CheckpointStore store,
             LogStorage storage,
             JournalSource journals,
+            RecoveryMemory memory,
             Function<ShardState, StateListener> listenerOf)
             throws IOException {
         long startNanos = platform.nanoClock().getAsLong();
         IncomingSnapshot.finish(directory, store);
+        memory.requireRoomFor(store);
         StateImage image = store.load();
         RequiredKeys keys = new RequiredKeys(platform.keyring());
         keys.check(image);
@@ -125,7 +128,7 @@ public final class ShardData implements Closeable {
         consistency.requireCheckpointAndJournal(
                 store.exists() ? Optional.of(image.applied()) : Optional.empty(), keys::check);
         ShardState state = ShardState.restore(image, directory, storage);
-        JournalSource.Replayed replay = journals.replay(image.applied(), state);
+        JournalSource.Replayed replay = memory.replay(journals, image.applied(), state);
         consistency.requireKnownLogs(state);
         long cutBytes = state.completeRecovery();
         if (cutBytes > 0 && journals.isLocal()) {

@@ -2,9 +2,11 @@ package io.mq.core.checkpoint;
 
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
+import io.mq.core.state.StateTable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 
 /**
  * Keeps the last checkpoint.
@@ -35,6 +37,11 @@ public interface CheckpointStore extends Closeable {
 
     /** All that was saved; {@link StateImage#EMPTY} in a new store. */
     StateImage load() throws IOException;
+
+    /** Passes each saved row of a table to a visitor. A store on disk does so without keeping the rows on the heap. */
+    default <K, V> void scan(StateTable<K, V> table, BiConsumer<K, V> visitor) throws IOException {
+        load().rows(table).forEach(visitor);
+    }
 
     void save(StateDelta delta) throws IOException;
 

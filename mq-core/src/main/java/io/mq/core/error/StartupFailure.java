@@ -9,7 +9,8 @@ public enum StartupFailure {
     NEWER_DATA_FORMAT(5),
     CORRUPT_DATA(6),
     ADDRESS_UNAVAILABLE(7),
-    DISK_FULL(8);
+    DISK_FULL(8),
+    HEAP_TOO_SMALL(9);
 
     private final int exitStatus;
 

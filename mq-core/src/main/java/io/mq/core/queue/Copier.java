@@ -101,7 +101,7 @@ final class Copier {
                 gone.add(item);
                 continue;
             }
-            int size = RecordCodec.sizeOf(copy.get());
+            int size = RecordCodec.weightOf(copy.get());
             bytes += size;
             if (!copies.isEmpty() && bytes > QueueContext.BYTES_MAX) {
                 break;

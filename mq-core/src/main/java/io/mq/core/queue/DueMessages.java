@@ -97,8 +97,8 @@ final class DueMessages {
             Optional<RecordBatch> batch = records.isEmpty()
                     ? Optional.empty()
                     : Optional.of(context.host().storable(topic, partition, records));
-            commands.add(context.host()
-                    .submit(topic, partition.partition(), new UnscheduleCommand(partition, places, batch, pages)));
+            commands.add(context.submit(
+                    topic, partition.partition(), new UnscheduleCommand(partition, places, batch, pages)));
         }
         return QueueContext.all(commands)
                 .thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));

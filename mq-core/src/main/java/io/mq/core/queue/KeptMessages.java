@@ -1,6 +1,7 @@
 package io.mq.core.queue;
 
 import io.mq.batch.Record;
+import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
@@ -53,7 +54,8 @@ public final class KeptMessages {
                 var first = holders.pollFirstEntry();
                 Optional<QueuedRecord> message = read(first.getKey(), first.getValue());
                 message.ifPresent(messages::add);
-                bytes += message.map(kept -> kept.record().sizeInBytes()).orElse(0);
+                bytes +=
+                        message.map(kept -> RecordCodec.weightOf(kept.record())).orElse(0);
             }
         }
         return new Page(topic, partition, start, log.end(), messages);

@@ -108,7 +108,13 @@ public final class ShardDataFixture implements AutoCloseable {
             JournalSource journals) {
         try {
             ShardData data = ShardData.open(
-                    config, platform, directory.shard(shard), store, journals, state -> StateListener.NONE);
+                    config,
+                    platform,
+                    directory.shard(shard),
+                    store,
+                    journals,
+                    new RecoveryMemory(256 << 20),
+                    state -> StateListener.NONE);
             return new ShardDataFixture(directory, shard, data);
         } catch (RuntimeException e) {
             unlock(directory);

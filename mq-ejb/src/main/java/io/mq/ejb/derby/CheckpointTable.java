@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,14 +78,18 @@ abstract class CheckpointTable<K, V> {
     /** The image with the rows of this table. */
     final StateImage load(Connection connection, StateImage image) throws SQLException {
         Map<K, V> rows = new HashMap<>();
+        scan(connection, rows::put);
+        return image.with(table, rows);
+    }
+
+    final void scan(Connection connection, BiConsumer<K, V> visitor) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(select)) {
             while (row.next()) {
                 Map.Entry<K, V> entry = read(new Columns(row));
-                rows.put(entry.getKey(), entry.getValue());
+                visitor.accept(entry.getKey(), entry.getValue());
             }
         }
-        return image.with(table, rows);
     }
 
     final void save(Connection connection, StateDelta delta) throws SQLException {

@@ -26,6 +26,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Keeps the checkpoint in an embedded Derby database: one checkpoint, one transaction. */
 public final class DerbyCheckpointStore implements CheckpointStore {
@@ -102,8 +103,28 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     @Override
     public StateImage load() throws IOException {
+        return exists() ? read(DerbyCheckpointStore::load) : StateImage.EMPTY;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // A database table has the types of the state's table.
+    public <K, V> void scan(StateTable<K, V> wanted, BiConsumer<K, V> visitor) throws IOException {
+        if (!exists()) {
+            return;
+        }
+        read(connection -> {
+            for (CheckpointTable<?, ?> table : TABLES) {
+                if (table.table() == wanted && table.since() <= Schema.version(connection)) {
+                    ((CheckpointTable<K, V>) table).scan(connection, visitor);
+                }
+            }
+            return null;
+        });
+    }
+
+    private <T> T read(DerbyDatabase.Transaction<T> work) throws IOException {
         try {
-            return exists() ? database().transact(DerbyCheckpointStore::load) : StateImage.EMPTY;
+            return database().transact(work);
         } catch (StartupException newerSchema) {
             throw newerSchema;
         } catch (SQLException | RuntimeException e) {
