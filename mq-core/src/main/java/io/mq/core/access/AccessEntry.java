@@ -1,5 +1,7 @@
 package io.mq.core.access;
 
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -60,6 +62,14 @@ public record AccessEntry(Key key, Map<String, String> fields) {
     /** A text's bytes are counted by two of them. */
     static final int TEXT_CHARS_MAX = 20_000;
 
+    /** The most that {@link DataOutputStream#writeUTF} takes. */
+    private static final int TEXT_BYTES_MAX = 65_535;
+
+    /** Estimates of what an entry's objects take, and each role, limit or pattern in it. */
+    private static final int ENTRY_HEAP_BYTES = 400;
+
+    private static final int ELEMENT_HEAP_BYTES = 100;
+
     public AccessEntry {
         fields = Map.copyOf(fields);
     }
@@ -73,6 +83,32 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         Map<String, String> all = new TreeMap<>(fields);
         all.putAll(change.fields);
         return new AccessEntry(key, all);
+    }
+
+    /** An estimate of the heap that the entry takes as part of the policy. */
+    public long heapBytes() {
+        long bytes = ENTRY_HEAP_BYTES + 2L * key.name().length();
+        for (String text : fields.values()) {
+            long elements = text.chars().filter(c -> c == ',' || c == '\n').count();
+            bytes += 2L * text.length() + ELEMENT_HEAP_BYTES * elements;
+        }
+        return bytes;
+    }
+
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if a field does not fit the stored form */
+    public void requireStorable() {
+        fields.forEach((name, text) -> {
+            int bytes = text.chars()
+                    .map(c -> c > 0x7FF ? 3 : c > 0x7F || c == 0 ? 2 : 1)
+                    .sum();
+            if (bytes > TEXT_BYTES_MAX) {
+                throw BrokerException.of(
+                        Reason.INVALID_FIELD,
+                        "%s of this %s: found %d bytes, expected at most %d; use fewer or shorter names"
+                                .formatted(name, key.type(), bytes, TEXT_BYTES_MAX),
+                        Map.of("field", name));
+            }
+        });
     }
 
     /** The stored form of the fields: their number in two bytes, then each one's name and text. */

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +26,9 @@ public final class AccessPolicy {
     private final Map<String, String> tokenIdsByHash = new ConcurrentHashMap<>();
     private final Map<String, AccessRule> rules = new ConcurrentHashMap<>();
 
+    /** The same rules, so that a call's cost does not grow with the rules of others. */
+    private final Map<Subject, Set<AccessRule>> rulesBySubject = new ConcurrentHashMap<>();
+
     /** By the text of whom they are for. */
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
 
@@ -33,7 +38,14 @@ public final class AccessPolicy {
     /** By the group's name. */
     private final Map<String, FilterScope> filterScopes = new ConcurrentHashMap<>();
 
+    private final AtomicLong heapBytes = new AtomicLong();
+
     private volatile int revision;
+
+    /** An estimate for all entries. */
+    public long heapBytes() {
+        return heapBytes.get();
+    }
 
     /** Another one after each change: what was worked out from the policy before may not hold any more. */
     public int revision() {
@@ -64,6 +76,11 @@ public final class AccessPolicy {
                 Comparator.comparing(AccessToken::owner)
                         .thenComparing(AccessToken::createdAt)
                         .thenComparing(AccessToken::id));
+    }
+
+    /** All tokens, in no order. */
+    public Stream<AccessToken> unsortedTokens() {
+        return tokens.values().stream();
     }
 
     public Optional<AccessRule> rule(String id) {
@@ -126,23 +143,20 @@ public final class AccessPolicy {
                     .ifPresent(known -> known.permissions()
                             .forEach(permission -> theirs.add(new AccessRule(true, role, permission))));
         }
-        for (AccessRule rule : rules.values()) {
-            if (isAbout(rule.subject(), caller)) {
-                theirs.add(new AccessRule(
-                        rule.allows(), rule.subject(), rule.permission().forUser(caller.name())));
-            }
-        }
+        Stream.concat(
+                        Stream.of(Subject.user(caller.name())),
+                        caller.roles().stream().map(Subject::role))
+                .flatMap(subject -> rulesOf(subject).stream())
+                .forEach(rule -> theirs.add(new AccessRule(
+                        rule.allows(), rule.subject(), rule.permission().forUser(caller.name()))));
         List<Permission> limits = caller.limits().stream()
                 .map(limit -> limit.forUser(caller.name()))
                 .toList();
         return new Permissions(theirs, limits);
     }
 
-    private static boolean isAbout(Subject subject, Caller caller) {
-        return switch (subject.kind()) {
-            case USER -> caller.isKnown() && subject.name().equals(caller.name());
-            case ROLE -> caller.roles().contains(subject.name());
-        };
+    private Set<AccessRule> rulesOf(Subject subject) {
+        return rulesBySubject.getOrDefault(subject, Set.of());
     }
 
     // --- changes ---
@@ -163,6 +177,7 @@ public final class AccessPolicy {
     }
 
     public void put(AccessEntry entry) {
+        long bytesBefore = heapBytes(entry.key());
         switch (entry.key().type()) {
             case USER -> users.put(entry.key().name(), User.of(entry));
             case TOKEN -> {
@@ -170,12 +185,33 @@ public final class AccessPolicy {
                 tokens.put(token.id(), token);
                 tokenIdsByHash.put(token.hash(), token.id());
             }
-            case RULE -> rules.put(entry.key().name(), AccessRule.of(entry));
+            case RULE -> {
+                AccessRule rule = AccessRule.of(entry);
+                AccessRule replaced = rules.put(entry.key().name(), rule);
+                rulesBySubject
+                        .computeIfAbsent(rule.subject(), first -> ConcurrentHashMap.newKeySet())
+                        .add(rule);
+                if (replaced != null && !replaced.equals(rule)) {
+                    unindex(replaced);
+                }
+            }
             case QUOTA -> quotas.put(entry.key().name(), Quota.of(entry));
             case TOPIC_CREATOR -> creators.put(entry.key().name(), TopicCreator.of(entry));
             case FILTER_SCOPE -> filterScopes.put(entry.key().name(), FilterScope.of(entry));
         }
+        heapBytes.addAndGet(heapBytes(entry.key()) - bytesBefore);
         changed();
+    }
+
+    private long heapBytes(Key key) {
+        return find(key).map(AccessEntry::heapBytes).orElse(0L);
+    }
+
+    private void unindex(AccessRule rule) {
+        rulesBySubject.computeIfPresent(rule.subject(), (subject, others) -> {
+            others.remove(rule);
+            return others.isEmpty() ? null : others;
+        });
     }
 
     /** @return what goes with it: a user takes their tokens and the rules about them along */
@@ -211,13 +247,14 @@ public final class AccessPolicy {
     }
 
     private void forget(Key key) {
+        heapBytes.addAndGet(-heapBytes(key));
         switch (key.type()) {
             case USER -> users.remove(key.name());
             case TOKEN -> {
                 AccessToken token = tokens.remove(key.name());
                 tokenIdsByHash.remove(token.hash());
             }
-            case RULE -> rules.remove(key.name());
+            case RULE -> unindex(rules.remove(key.name()));
             case QUOTA -> quotas.remove(key.name());
             case TOPIC_CREATOR -> creators.remove(key.name());
             case FILTER_SCOPE -> filterScopes.remove(key.name());
@@ -229,6 +266,8 @@ public final class AccessPolicy {
         tokens.clear();
         tokenIdsByHash.clear();
         rules.clear();
+        rulesBySubject.clear();
+        heapBytes.set(0);
         quotas.clear();
         creators.clear();
         filterScopes.clear();

@@ -40,6 +40,7 @@ public final class AccessEntries {
 
     /** @return whether it is new */
     public CompletableFuture<Boolean> put(AccessEntry entry, Expected expected) {
+        entry.requireStorable();
         return catalog.journal().submit(new PutAccessEntryCommand(entry, expected));
     }
 

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.access.AccessEntry;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.Command;
@@ -7,6 +8,7 @@ import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps topics, groups, offsets and producers within their memory share. Each has a limit on its count, but the counts
+ * Keeps topics, groups, offsets, producers and access entries within their memory share. Each has a limit on its count, but the counts
  * multiply. A command is checked before it is journaled, so a node opens whatever it has stored, even beyond the share.
  * Sizes are estimates from heap measurements.
  *
@@ -59,6 +61,7 @@ final class MetadataMemory {
         long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
+                    + shard.access().policy().heapBytes()
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
         }
@@ -85,6 +88,12 @@ final class MetadataMemory {
         if (producerBytes > 0) {
             // Producers cannot be deleted, so they must not take the last of the share.
             return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
+        }
+        if (command instanceof PutAccessEntryCommand put) {
+            long bytes = put.heapGrowth(shard.access().policy());
+            // Any user can create tokens, which must leave room for an administrator's rules.
+            long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
+            return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
         }
         long bytes = growth(shard, command);
         return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");

@@ -1,7 +1,10 @@
 package io.mq.core.command;
 
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.User;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Keeps a user, a token or a rule; answers whether it is new. */
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
@@ -30,6 +33,19 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
         AccessKeys.put(target, entry.key());
         byte[] fields = entry.fieldBytes();
         target.putInt(fields.length).put(fields);
+    }
+
+    /** How much heap applying it adds to a policy. Nothing for an administrator from 'mq secure', who must always get in. */
+    public long heapGrowth(AccessPolicy policy) {
+        if (entry.key().type() == AccessEntry.Type.USER
+                && !User.of(entry).origin().isEmpty()) {
+            return 0;
+        }
+        Optional<AccessEntry> before = policy.find(entry.key());
+        AccessEntry after = expected == Expected.SOMETHING
+                ? before.map(present -> present.with(entry)).orElse(entry)
+                : entry;
+        return after.heapBytes() - before.map(AccessEntry::heapBytes).orElse(0L);
     }
 
     static PutAccessEntryCommand read(ByteBuffer source) {

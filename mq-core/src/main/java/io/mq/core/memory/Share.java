@@ -9,7 +9,7 @@ public enum Share {
     HTTP_RESPONSES(true, "REST responses that wait for their clients"),
     CONNECTIONS(true, "open connections, calls and subscriptions"),
     BACKGROUND(true, "messages that the broker loads for queues"),
-    METADATA(true, "topics, groups, committed offsets and producers"),
+    METADATA(true, "topics, groups, committed offsets, producers, users, tokens and rules"),
     QUEUE_STATE(true, "unsettled and dead messages of queue groups"),
     BATCH_CACHE(true, "pieces of large batches that are read message by message"),
     TAIL_CACHE(true, "the newest batches"),

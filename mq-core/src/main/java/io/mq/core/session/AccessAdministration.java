@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Says who may do what, on behalf of one caller: an administrator for all, everybody else for their own password and
@@ -50,6 +51,12 @@ public final class AccessAdministration {
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
+
+    /** Tokens and their limits that a user can give themselves: about 2 MiB of heap. */
+    private static final int OWN_TOKENS_MAX = 2_500;
+
+    /** Removed with each new token; more than one, so that expired tokens cannot accumulate. */
+    private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
     private final Grant grant;
     private final Trail trail;
@@ -340,10 +347,37 @@ public final class AccessAdministration {
         }
         String secret = AccessToken.newSecret(random);
         AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits);
+        if (!isAdministrator()) {
+            requireRoomFor(token, now);
+        }
         return change(
                 "create",
                 "token %s of %s".formatted(token.id(), name),
-                () -> entries.put(token.toEntry(), Expected.ANYTHING).thenApply(isNew -> new NewToken(token, secret)));
+                () -> removeExpiredTokens(now)
+                        .thenCompose(removed -> entries.put(token.toEntry(), Expected.ANYTHING))
+                        .thenApply(isNew -> new NewToken(token, secret)));
+    }
+
+    private void requireRoomFor(AccessToken token, Instant now) {
+        int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
+                .filter(each -> each.owner().equals(token.owner()) && !each.hasEnded(now))
+                .mapToInt(each -> 1 + each.limits().size())
+                .sum();
+        if (count > OWN_TOKENS_MAX) {
+            throw BrokerException.of(
+                    Reason.LIMIT_REACHED,
+                    "a user can create at most %d tokens, counting each of their limits as one more; delete some, or ask an administrator"
+                            .formatted(OWN_TOKENS_MAX),
+                    Map.of("limit", "tokens", "max", Integer.toString(OWN_TOKENS_MAX)));
+        }
+    }
+
+    private CompletableFuture<Void> removeExpiredTokens(Instant now) {
+        return CompletableFuture.allOf(policy().unsortedTokens()
+                .filter(token -> token.hasEnded(now))
+                .limit(EXPIRED_TOKENS_REMOVED_MAX)
+                .map(token -> entries.delete(new Key(Type.TOKEN, token.id())))
+                .toArray(CompletableFuture[]::new));
     }
 
     /** A token may end itself, which is how its holder signs out. */

@@ -1,5 +1,6 @@
 package io.mq.core.session;
 
+import io.mq.core.access.AccessToken;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
@@ -36,6 +37,8 @@ final class Guesses {
     /** The oldest go first: an attacker with as many addresses meets the queue of the checks. */
     private static final int ADDRESSES_MAX = 10_000;
 
+    private static final int DIGEST_CHARS = 16;
+
     private final LongSupplier nanoClock;
 
     /** Guarded by {@code this}; those that failed last come last. */
@@ -50,7 +53,7 @@ final class Guesses {
 
     /** Of one address. */
     private static final class Failures {
-        /** Invariant: its sum is at most {@link #count}. */
+        /** By {@link #digest}. Invariant: its sum is at most {@link #count}. */
         private final Map<String, Integer> byUser = new HashMap<>(USERS_MAX);
 
         private int count;
@@ -72,7 +75,13 @@ final class Guesses {
         }
     }
 
-    synchronized void failed(String address, String user) {
+    /** Short whatever the name, so that all addresses together take about 6 MiB at most. */
+    private static String digest(String name) {
+        return AccessToken.hash(name).substring(0, DIGEST_CHARS);
+    }
+
+    synchronized void failed(String address, String name) {
+        String user = digest(name);
         long now = nanoClock.getAsLong();
         Failures failures = byAddress.remove(address);
         if (failures == null || now - failures.untilNanos >= FORGOTTEN_AFTER.toNanos()) {
@@ -94,7 +103,8 @@ final class Guesses {
         return Math.min(doubled, DELAY_MAX.toNanos());
     }
 
-    synchronized void succeeded(String address, String user) {
+    synchronized void succeeded(String address, String name) {
+        String user = digest(name);
         Failures failures = byAddress.get(address);
         if (failures == null || !failures.byUser.containsKey(user)) {
             return;

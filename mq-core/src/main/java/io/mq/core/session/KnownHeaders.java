@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,13 @@ import java.util.random.RandomGenerator;
  */
 final class KnownHeaders {
 
-    private static final int SIZE_MAX = 10_000;
+    /** About 10,000 credentials, or 300 JWTs with 150 groups each. A JWT that is not cached costs one signature check. */
+    private static final long BYTES_MAX = 4 << 20;
+
+    private static final int ENTRY_BYTES = 400;
+
+    /** Without its characters. */
+    private static final int ROLE_BYTES = 50;
 
     private static final int KEY_BYTES = 32;
 
@@ -31,16 +38,12 @@ final class KnownHeaders {
     private final byte[] key = new byte[KEY_BYTES];
 
     /** Guarded by {@code this}; those that were used last come last. */
-    private final Map<ByteBuffer, Known> identities = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    private final Map<ByteBuffer, Known> identities = new LinkedHashMap<>(16, 0.75f, true);
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Known> eldest) {
-            return size() > SIZE_MAX;
-        }
-    };
+    /** Guarded by {@code this}; the sum over {@link #identities}. */
+    private long bytes;
 
-    private record Known(Identity identity, long sinceNanos) {}
+    private record Known(Identity identity, long sinceNanos, long bytes) {}
 
     KnownHeaders(RandomGenerator random, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
@@ -58,9 +61,19 @@ final class KnownHeaders {
     }
 
     void add(String header, Identity identity) {
+        long roleBytes = identity instanceof Identity.Named named
+                ? named.roles().stream()
+                        .mapToLong(role -> ROLE_BYTES + role.length())
+                        .sum()
+                : 0;
+        Known added = new Known(identity, nanoClock.getAsLong(), ENTRY_BYTES + roleBytes);
         ByteBuffer hash = hash(header);
         synchronized (this) {
-            identities.put(hash, new Known(identity, nanoClock.getAsLong()));
+            Known replaced = identities.put(hash, added);
+            bytes += added.bytes - (replaced == null ? 0 : replaced.bytes);
+            for (Iterator<Known> oldest = identities.values().iterator(); bytes > BYTES_MAX; oldest.remove()) {
+                bytes -= oldest.next().bytes;
+            }
         }
     }
 

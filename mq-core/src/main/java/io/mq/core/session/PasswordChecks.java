@@ -15,6 +15,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -33,6 +34,9 @@ final class PasswordChecks {
     /** Worked off in about two seconds. */
     private static final int WAITING_MAX = 32;
 
+    /** Calls that wait for those checks, each with its headers in memory. */
+    private static final int CALLS_MAX = 512;
+
     /** Half of the queue is worked off by then. */
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
@@ -48,6 +52,8 @@ final class PasswordChecks {
 
     /** A client that opens many calls at once has its password checked once, and does not fill the queue. */
     private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
+
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
 
     /** So that an outage is logged once. */
     private volatile boolean isStoreFailing;
@@ -77,9 +83,18 @@ final class PasswordChecks {
         guesses.requireTurn(address);
         Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
         requireFewRivals(attempt);
+        if (!calls.tryAcquire()) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "%d calls already wait for a password check; try again".formatted(CALLS_MAX))
+                    .retryAfter(BUSY_RETRY);
+        }
         CompletableFuture<Identity> check =
                 underWay.computeIfAbsent(attempt, first -> inTurn(() -> checkNow(user, password, address)));
-        return check.whenComplete((identity, failure) -> underWay.remove(attempt, check));
+        return check.whenComplete((identity, failure) -> {
+            underWay.remove(attempt, check);
+            calls.release();
+        });
     }
 
     /** Without this, one guesser would fill the queue before the first guess has failed. */

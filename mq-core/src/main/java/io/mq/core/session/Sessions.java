@@ -5,6 +5,7 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.access.Bound;
 import io.mq.core.access.Caller;
 import io.mq.core.access.SignIn;
+import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -23,9 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Signs callers in, whichever door they come to, and has their lasting calls end when they may not go on.
@@ -36,11 +37,6 @@ public final class Sessions {
 
     private static final Logger LOG = System.getLogger(Sessions.class.getName());
 
-    private static final int ACCOUNTS_MAX = 10_000;
-
-    /** No user may be called so. */
-    private static final String OTHERS = "*";
-
     private final Broker broker;
     private final SignIn mode;
     private final CertificateUsers certificateUsers;
@@ -48,7 +44,6 @@ public final class Sessions {
     private final OtherUsers others;
     private final AccessPolicy policy;
     private final InstantSource clock;
-    private final LongSupplier nanoClock;
     private final RandomGenerator random;
     private final PasswordChecks passwords;
     private final KnownHeaders knownHeaders;
@@ -60,7 +55,7 @@ public final class Sessions {
     /** Of everybody where nobody signs in. */
     private final Session free;
 
-    private final Map<String, Account> accounts = new ConcurrentHashMap<>();
+    private final Accounts accounts;
 
     /** Of calls that last, and how to end each. */
     private final Map<Session, Consumer<BrokerException>> lasting = new ConcurrentHashMap<>();
@@ -83,10 +78,10 @@ public final class Sessions {
         this.others = others;
         this.policy = broker.accessEntries().policy();
         this.clock = platform.clock();
-        this.nanoClock = platform.nanoClock();
         this.random = platform.random();
         this.passwords = new PasswordChecks(policy, others, platform.nanoClock());
-        this.knownHeaders = new KnownHeaders(random, nanoClock);
+        this.knownHeaders = new KnownHeaders(random, platform.nanoClock());
+        this.accounts = new Accounts(platform.nanoClock());
         this.audit = audit;
         this.createdTopics = new CreatedTopics(broker);
         this.free = new Session(this, broker, Grant.FREE, new Trail(Audit.NONE, clock, ""), null);
@@ -138,22 +133,12 @@ public final class Sessions {
         };
         Grant grant = new Grant(identity, policy, clock, refusals);
         Caller caller = grant.caller();
-        return new Session(this, broker, grant, trail, caller.isKnown() ? account(caller.name()) : null);
+        return new Session(this, broker, grant, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
     }
 
-    /** Names that others vouch for may be endless; those beyond the bound share an account, and their quota. */
-    private Account account(String user) {
-        Account known = accounts.get(user);
-        if (known != null) {
-            return known;
-        }
-        String name = accounts.size() < ACCOUNTS_MAX ? user : OTHERS;
-        return accounts.computeIfAbsent(name, created -> new Account(created, nanoClock));
-    }
-
-    /** What each user has done at this node since its start. */
+    /** What each active user has done at this node. */
     public Collection<Account> accounts() {
-        return List.copyOf(accounts.values());
+        return accounts.all();
     }
 
     /**
@@ -232,12 +217,22 @@ public final class Sessions {
             PassedOn caller = PassedOn.decode(header);
             return caller.identity().equals(Identity.NOBODY)
                     ? ofNobody(caller.address())
-                    : session(caller.identity(), caller.address());
+                    : session(untilNewPassword(caller.identity()), caller.address());
         } catch (IllegalArgumentException e) {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
                     "another node passed this call on and did not say whose it is; update the older one");
         }
+    }
+
+    /** The forwarding node does not watch a REST call that waits here, so this node must notice a new password. */
+    private Identity untilNewPassword(Identity forwarded) {
+        return forwarded instanceof Identity.Known known
+                ? policy.user(known.name())
+                        .flatMap(User::passwordHash)
+                        .map(hash -> Identity.ofPassword(known.name(), hash))
+                        .orElse(forwarded)
+                : forwarded;
     }
 
     private CompletableFuture<Identity> identify(Credentials credentials) {
@@ -327,8 +322,10 @@ public final class Sessions {
         }
     }
 
-    /** Ends streams and waiting calls that are no longer allowed; to be called about once a second. */
+    /** Ends streams and waiting calls that are no longer allowed, and removes idle accounts; to be called about once a second. */
     public void endLost() {
+        accounts.removeIdle(
+                () -> lasting.keySet().stream().map(Session::account).collect(Collectors.toSet()));
         waitingCalls.endRevoked();
         lasting.forEach((session, end) -> session.grant().lost().ifPresent(reason -> {
             if (lasting.remove(session) != null) {

@@ -3,6 +3,7 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.access.User;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
@@ -13,7 +14,9 @@ import io.mq.core.queue.Parcel;
 import io.mq.core.queue.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,17 @@ class RevocationTest extends SessionFixture {
         calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, () -> call.getNow(null)));
         fixture.publish("news", "secret");
         assertMessageHasAllItsAttempts();
+    }
+
+    @Test
+    void forwardedCallDeliversNothingAfterAPasswordChange() {
+        put(new User("bob", Optional.of("old hash"), Set.of("consumer"), "").toEntry());
+        CompletableFuture<?> fetch = forwarded("bob").fetch("news", 0, 0, 1, 1 << 20, WAIT);
+
+        put(new User("bob", Optional.of("new hash"), Set.of("consumer"), "").toEntry());
+        fixture.publish("news", "secret");
+
+        assertRefused(Reason.UNAUTHENTICATED, fetch::join);
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.WorkRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,7 +53,7 @@ abstract class SessionFixture {
         sessions = new Sessions(
                 fixture.broker(),
                 new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME),
-                chain -> false,
+                chain -> !chain.isEmpty(),
                 OtherUsers.NONE,
                 Audit.NONE,
                 new SessionPlatform(() -> now, () -> now.toEpochMilli() * 1_000_000, new Random(1)));
@@ -71,6 +72,22 @@ abstract class SessionFixture {
                 .toEntry());
         return sessions.signIn(new Credentials(Optional.of("Bearer mq_" + name), List.of(), "192.0.2.1"))
                 .join();
+    }
+
+    /** A user whose password another node has checked. The fixture takes any chain of certificates for a node's. */
+    Session forwarded(String name) {
+        String header = PassedOn.encode(new Identity.Known(name), "192.0.2.1");
+        return sessions.signIn(
+                        new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", Optional.of(header)))
+                .join();
+    }
+
+    private static X509Certificate anyCertificate() {
+        try {
+            return SessionsTest.anyCertificate();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     void allow(String user, String permission) {

@@ -287,7 +287,7 @@ class SessionsTest {
         assertThat(events.toString()).doesNotContain("wrong)", "secret");
     }
 
-    private static X509Certificate anyCertificate() throws Exception {
+    static X509Certificate anyCertificate() throws Exception {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init((KeyStore) null);
         return ((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()[0];

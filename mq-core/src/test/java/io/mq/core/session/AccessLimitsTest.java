@@ -1,0 +1,127 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Subject;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AccessLimitsTest extends SessionFixture {
+
+    private static Set<String> roles(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new UUID(i, i).toString())
+                .collect(Collectors.toSet());
+    }
+
+    private static void createToken(Session session, String label, Duration lifetime, int limits) {
+        List<Permission> only = Collections.nCopies(limits, Permission.parse("all topic:a"));
+        session.access()
+                .createToken(Optional.of("kim"), label, Optional.of(lifetime), only)
+                .join();
+    }
+
+    @Test
+    void rolesThatCannotBeStoredAreRefusedWithTheLimit() {
+        admin.access().createUser("many", Optional.empty(), roles(1_770)).join();
+
+        assertThat(assertRefused(
+                        Reason.INVALID_FIELD,
+                        () -> admin.access()
+                                .alterUser("many", Optional.empty(), Optional.of(roles(1_800)))
+                                .join()))
+                .hasMessageContainingAll("roles", "at most 65535");
+    }
+
+    @Test
+    void entriesAreChargedToTheMetadataShareAndTokensLeaveRoomForRules() {
+        user("kim");
+        MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
+        metadata.charge(metadata.limit() - metadata.used() - 100_000);
+
+        assertRefused(Reason.LIMIT_REACHED, () -> createToken(admin, "job", Duration.ofDays(1), 0));
+        admin.access()
+                .addRule(false, Subject.user("kim"), Permission.parse("all topic:*"))
+                .join();
+        assertThat(assertRefused(
+                        Reason.LIMIT_REACHED,
+                        () -> admin.access()
+                                .createUser("many", Optional.empty(), roles(900))
+                                .join()))
+                .hasMessageContaining("metadata");
+    }
+
+    @Test
+    void deletedEntriesTakeNoMemory() {
+        AccessPolicy policy = fixture.broker().accessEntries().policy();
+        long before = policy.heapBytes();
+        user("kim", "viewer");
+        admin.access()
+                .alterUser("kim", Optional.empty(), Optional.of(roles(900)))
+                .join();
+        allow("kim", "all topic:*");
+        assertThat(policy.heapBytes()).isGreaterThan(before + 900 * 36);
+
+        admin.access().deleteUser("kim").join();
+
+        assertThat(policy.heapBytes()).isEqualTo(before);
+        assertThat(user("kim").topics()).isEmpty();
+    }
+
+    @Test
+    void ownTokensAreLimitedAndExpiredOnesAreRemoved() {
+        user("kim");
+        Session kim = forwarded("kim");
+        createToken(kim, "first", Duration.ofHours(1), 1_200);
+        createToken(kim, "second", Duration.ofDays(1), 1_200);
+
+        assertRefused(Reason.LIMIT_REACHED, () -> createToken(kim, "third", Duration.ofDays(1), 1_200));
+        now = now.plus(Duration.ofHours(1));
+        createToken(kim, "third", Duration.ofDays(1), 1_200);
+        createToken(admin, "granted", Duration.ofDays(1), 1_200);
+
+        assertThat(kim.access().tokens())
+                .extracting(AccessToken::label)
+                .containsExactlyInAnyOrder("test", "second", "third", "granted");
+    }
+
+    @Test
+    void idleAccountsAreRemovedAndThoseOfStreamsAreKept() {
+        user("idle");
+        user("streaming").lasting(reason -> {});
+
+        for (int period = 0; period < 2; period++) {
+            forwarded("admin");
+            now = now.plus(Accounts.IDLE_PERIOD);
+            sessions.endLost();
+        }
+
+        assertThat(sessions.accounts()).extracting(Account::user).containsExactlyInAnyOrder("admin", "streaming");
+    }
+
+    @Test
+    void cacheOfCredentialsIsLimitedByTheirRoles() {
+        KnownHeaders cache = new KnownHeaders(new Random(1), () -> 0);
+        Identity identity = Identity.ofName("kim", roles(600), Instant.MAX);
+
+        IntStream.range(0, 100).forEach(i -> cache.add("Bearer " + i, identity));
+
+        assertThat(cache.find("Bearer 0")).isEmpty();
+        assertThat(cache.find("Bearer 99")).contains(identity);
+    }
+}
