@@ -112,7 +112,7 @@
         <configuration>
           <oldVersion>
             <file>
-              <path>${project.basedir}/../mq-system-tests/released/mq-client.jar</path>
+              <path>${project.basedir}/../mq-system-tests/released/0.3.0/mq-client.jar</path>
             </file>
           </oldVersion>
           <parameter>

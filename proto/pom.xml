@@ -132,7 +132,7 @@
                       <arg value="--config"/>
                       <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
                       <arg value="--against"/>
-                      <arg value="../mq-system-tests/released/proto.binpb"/>
+                      <arg value="../mq-system-tests/released/0.3.0/proto.binpb"/>
                     </exec>
                   </target>
                 </configuration>

@@ -127,9 +127,18 @@ public final class Admin {
 
     /** Changes a group's settings, and creates a group that is not there. Answers all of its settings. */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings) {
+        return alterGroup(group, settings, List.of());
+    }
+
+    /**
+     * As {@link #alterGroup(String, GroupSettings)}, and adds topics to the group. It reads them from their oldest message on,
+     * and a topic that keeps unsettled messages keeps them for it from now on, before any worker has connected.
+     */
+    public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings, List<String> topics) {
         AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(group)
                 .setSettings(settings.toProto())
+                .addAllTopics(topics)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request)
                 .thenApply(GroupSettings::new);

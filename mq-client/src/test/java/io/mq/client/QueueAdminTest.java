@@ -13,6 +13,17 @@ import org.junit.jupiter.api.Test;
 
 class QueueAdminTest extends WithRealBroker {
 
+    @Test
+    void groupIsCreatedWithItsTopicsBeforeAnyWorkerConnects() {
+        publish("a", "b");
+
+        admin.alterGroup("early", GroupSettings.QUEUE, List.of(TOPIC)).join();
+
+        soon(() -> assertThat(admin.queue(TOPIC, "early").figures().join())
+                .map(QueueFigures::ready)
+                .contains(2L));
+    }
+
     private void bury(String... payloads) {
         publish(payloads);
         try (QueueWorker worker = work(config(), message -> {

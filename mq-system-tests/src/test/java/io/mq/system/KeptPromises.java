@@ -9,19 +9,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What is recorded of the released version, beside what there is. */
+/** What is recorded of the released versions, beside what there is. */
 final class KeptPromises {
-
-    static final Path RELEASED = Path.of("released");
 
     private KeptPromises() {}
 
+    static Path recordOf(String release) {
+        return Path.of("released", release);
+    }
+
     /** @param found by the names of the files that it must not fall short of */
-    static void assertKept(Map<String, Promises> found) throws IOException {
+    static void assertKept(String release, Map<String, Promises> found) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Map.Entry<String, Promises> each : found.entrySet()) {
-            Promises.read(RELEASED.resolve(each.getKey())).brokenBy(each.getValue()).stream()
-                    .map(promise -> "released/%s: %s".formatted(each.getKey(), promise))
+            Promises.read(recordOf(release).resolve(each.getKey())).brokenBy(each.getValue()).stream()
+                    .map(promise -> "released/%s/%s: %s".formatted(release, each.getKey(), promise))
                     .forEach(broken::add);
         }
         assertThat(broken)

@@ -15,21 +15,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the released version had stored is all there, and what programs use of it is as it was. */
+/** What the released versions had stored is all there, and what programs use of it is as it was. */
 class ReleasedIT {
 
     @TempDir
     private Path work;
 
-    private Observer observer;
+    private Observer of020() {
+        return new Observer(KeptPromises.recordOf("0.2.0"), work)
+                .then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
+    }
 
-    @BeforeEach
-    void setUp() {
-        observer = new Observer(KeptPromises.RELEASED, work).then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
+    private Observer of030() {
+        return new Observer(KeptPromises.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueGoesOn);
+    }
+
+    private static void assertStoredQueueGoesOn(ServerProcess server) {
+        try (TestClient client = new TestClient(server.grpcAddress())) {
+            TestQueue queue = new TestQueue(() -> client, "jobs-1", "workers-1");
+            List<Message> received = new ArrayList<>();
+            soon().untilAsserted(() -> {
+                received.addAll(queue.receive());
+                assertThat(received)
+                        .extracting(message -> message.getPayload().toStringUtf8())
+                        .containsExactlyInAnyOrder("job 5", "job 6", "job 7");
+            });
+        }
     }
 
     private static void assertQueuesWorkOnceTheUpgradeIsFinished(ServerProcess server) {
@@ -66,16 +80,27 @@ class ReleasedIT {
     @Test
     @SharesMachine
     void aSingleNodeOpensWithAllItHadAndAnswersAsBefore() throws Exception {
-        assertKept(observer.singleNode());
+        assertKept("0.2.0", of020().singleNode());
     }
 
     @Test
     void aSingleNodeBecomesTheFirstOfAClusterWithAllItHad() throws Exception {
-        assertKept(observer.grownNode());
+        assertKept("0.2.0", of020().grownNode());
     }
 
     @Test
     void aNodeOfAClusterOpensWithAllItHadAndAnswersAsBefore() throws Exception {
-        assertKept(observer.clusterNode());
+        assertKept("0.2.0", of020().clusterNode());
+    }
+
+    @Test
+    @SharesMachine
+    void aSingleNodeOf030OpensWithItsQueuesUsersAndEncryptedMessages() throws Exception {
+        assertKept("0.3.0", of030().singleNode());
+    }
+
+    @Test
+    void aClusterNodeOf030OpensWithItsQueuesUsersAndEncryptedMessages() throws Exception {
+        assertKept("0.3.0", of030().clusterNode());
     }
 }

@@ -5,13 +5,15 @@ import static io.mq.system.KeptPromises.assertKept;
 import io.mq.system.released.Observer;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of their own hold these pages to the code. */
 class ReleasedPagesTest {
 
-    @Test
-    void settingsAndReasonsOfErrorsAreWhatTheyWere() throws IOException {
-        assertKept(Observer.pages(Path.of("../docs")));
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0", "0.3.0"})
+    void settingsAndReasonsOfErrorsAreWhatTheyWere(String release) throws IOException {
+        assertKept(release, Observer.pages(Path.of("../docs")));
     }
 }

@@ -11,12 +11,15 @@ import java.util.regex.Pattern;
 final class CommandPromises {
 
     /** An option, with {@code =} where it takes a value; or a command with its description behind it. */
-    private static final Pattern NAMED = Pattern.compile("^ {2,}(--[a-z-]+=?|[a-z]+(?=  +[A-Z]))", Pattern.MULTILINE);
+    private static final Pattern NAMED = Pattern.compile("^ {2,}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
+
+    private static final String CLI = "mq ";
+    private static final String CLI_JAR = "../../mq-cli/target/mq-cli.jar";
 
     private CommandPromises() {}
 
     /**
-     * Runs the server's jar with each line.
+     * Runs the server's jar with each line, or the command line's jar of the same build with a line that begins with {@code mq}.
      *
      * @param jar of the server
      * @param commands the arguments of each, with blanks between them
@@ -25,8 +28,12 @@ final class CommandPromises {
     static Promises of(ServerOptions jar, Iterable<String> commands, String url) throws IOException {
         Promises promises = new Promises();
         for (String command : commands) {
+            ServerOptions program =
+                    command.startsWith(CLI) ? jar.withJar(jar.jar().resolveSibling(CLI_JAR)) : jar;
+            String arguments = command.startsWith(CLI) ? command.substring(CLI.length()) : command;
             promises.add(
-                    command, run(jar.withArguments(command.replace("URL", url).split(" "))));
+                    command,
+                    run(program.withArguments(arguments.replace("URL", url).split(" "))));
         }
         return promises;
     }

@@ -19,6 +19,8 @@ import io.mq.proto.PeekRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.TopicConfig;
 import io.mq.proto.TopicDescription;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
@@ -41,9 +43,10 @@ final class Contents {
         this.calls = calls;
     }
 
-    /** @param grpcAddress of a server that does not change meanwhile, but for the producers that are asked for */
-    static Promises read(String grpcAddress) throws InterruptedException, StatusException, TimeoutException {
-        ManagedChannel channel = NettyChannelBuilder.forTarget(grpcAddress)
+    /** @param server one that does not change meanwhile, but for the producers that are asked for */
+    static Promises read(ServerProcess server)
+            throws IOException, InterruptedException, StatusException, TimeoutException {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(server.grpcAddress())
                 .usePlaintext()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .build();
@@ -52,6 +55,7 @@ final class Contents {
             contents.addTopics();
             contents.addGroups();
             contents.addProducers(channel);
+            QueuesAndUsers.read(server.httpUrl(), contents.found);
             return contents.found;
         } finally {
             channel.shutdownNow();
@@ -74,7 +78,10 @@ final class Contents {
                             "created at " + instant(topic.getCreatedAt()),
                             "config " + config(topic.getConfig()),
                             "partitions " + topic.getPartitionsCount()));
-            topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
+            // Its scheduled message joins it a year after the recording.
+            if (!name.startsWith("later-")) {
+                topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
+            }
         }
     }
 

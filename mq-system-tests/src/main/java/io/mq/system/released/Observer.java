@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -58,7 +59,7 @@ public final class Observer {
                     server,
                     Map.of(
                             SINGLE_NODE + ".txt",
-                            Contents.read(server.grpcAddress()),
+                            Contents.read(server),
                             "rest.txt",
                             RestPromises.of(server.httpUrl(), headings("rest.txt")),
                             "commands.txt",
@@ -71,7 +72,7 @@ public final class Observer {
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
-            return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server.grpcAddress())));
+            return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server)));
         }
     }
 
@@ -83,7 +84,7 @@ public final class Observer {
                     server,
                     Map.of(
                             CLUSTER_NODE + ".txt",
-                            Contents.read(server.grpcAddress()),
+                            Contents.read(server),
                             "cluster-rest.txt",
                             RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
                             "metrics.txt",
@@ -100,28 +101,41 @@ public final class Observer {
         return Promises.read(recorded.resolve(file)).headings();
     }
 
-    private ServerOptions options(String archive, String directory) throws IOException {
+    /** A server with the settings that the release's data needs, such as its master key. */
+    ServerOptions serverIn(String directory) {
         ServerOptions options = ServerOptions.in(work.resolve(directory));
+        Path settings = recorded.resolve("server.properties").toAbsolutePath();
+        return Files.exists(settings) ? options.with("mq.config", settings.toString()) : options;
+    }
+
+    private ServerOptions options(String archive, String directory) throws IOException {
+        ServerOptions options = serverIn(directory);
         DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
         // However long ago its producers have written.
         return options.with("mq.producers.expiration", "3650d");
     }
 
+    /** In a cluster, sign-in needs certificates, and those would expire. Users are stored all the same. */
+    static ServerOptions withoutSignIn(ServerOptions options) {
+        return options.with("mq.access.sign-in", "off");
+    }
+
     private static ServerOptions inCluster(ServerOptions options) {
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
-        return options.withArguments(
-                "--addr",
-                "127.0.0.1:" + Ports.free(),
-                "--http-addr",
-                "127.0.0.1:" + Ports.free(),
-                "--data-dir",
-                "data",
-                "--node-id",
-                NODE_ID,
-                "--cluster-addr",
-                cluster,
-                "--cluster-seeds",
-                cluster);
+        return withoutSignIn(options)
+                .withArguments(
+                        "--addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--http-addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--data-dir",
+                        "data",
+                        "--node-id",
+                        NODE_ID,
+                        "--cluster-addr",
+                        cluster,
+                        "--cluster-seeds",
+                        cluster);
     }
 
     private static String get(String url) throws IOException, InterruptedException {

@@ -30,9 +30,9 @@ public final class RecordCommand {
         Path work = Files.createTempDirectory(released, "data");
         Observer observer = new Observer(recorded, work);
         record(Observer.pages(released.resolve("docs")), recorded);
-        storeOnSingleNode(ServerOptions.in(work.resolve("single")), recorded);
+        storeOnSingleNode(observer.serverIn("single"), recorded);
         record(observer.singleNode(), recorded);
-        storeInCluster(ServerOptions.in(work.resolve("cluster")), recorded);
+        storeInCluster(Observer.withoutSignIn(observer.serverIn("cluster")), recorded);
         record(observer.clusterNode(), recorded);
         System.out.println("recorded in " + recorded);
         System.exit(0);
@@ -59,6 +59,7 @@ public final class RecordCommand {
             try (ServerProcess server = ServerProcess.start(small(options));
                     StoredData data = new StoredData(server.grpcAddress())) {
                 data.write(life);
+                QueuesAndUsers.write(server.grpcAddress(), server.httpUrl(), life);
                 if (life == 0) {
                     server.terminate();
                     var status = server.awaitExit(LIMIT);
@@ -92,9 +93,10 @@ public final class RecordCommand {
         System.out.println(answer.lines(request));
     }
 
-    private static void store(Node node, int life) throws InterruptedException {
+    private static void store(Node node, int life) throws IOException, InterruptedException {
         try (StoredData data = new StoredData(node.grpcAddress())) {
             data.write(life);
         }
+        QueuesAndUsers.write(node.grpcAddress(), node.httpUrl(), life);
     }
 }

@@ -62,7 +62,9 @@ final class RestPromises {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .filter(name -> name.startsWith("mq-") || name.equals("location") || name.equals("retry-after"))
                 .forEach(name -> lines.add("header " + name));
-        if (type.endsWith("json")) {
+        if (type.endsWith("ndjson")) {
+            response.body().lines().forEach(line -> addMembers("", JsonParser.parseString(line), lines));
+        } else if (type.endsWith("json")) {
             addMembers("", JsonParser.parseString(response.body()), lines);
         }
         return List.copyOf(lines);

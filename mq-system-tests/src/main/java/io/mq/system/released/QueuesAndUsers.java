@@ -1,0 +1,128 @@
+package io.mq.system.released;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Stores and reads what came with 0.3.0: queues with messages in each state, scheduled messages, users and rules. */
+final class QueuesAndUsers {
+
+    private static final String USER = "user-";
+    private static final String PASSWORD = "the recorded password";
+
+    /** What the worker does with the first messages of a queue. The messages behind them stay ready. */
+    private static final List<Action> ACTIONS =
+            List.of(Action.ACK, Action.REJECT, Action.PARK, Action.REJECT, Action.ACK);
+
+    private static final int READY = 3;
+
+    /** The longest delay that a server accepts. */
+    private static final String DELAY = "366d";
+
+    private QueuesAndUsers() {}
+
+    /** @param life of the server, counted from 0; each has a queue and a user of its own */
+    static void write(String grpcAddress, String url, int life) throws IOException, InterruptedException {
+        String topic = "jobs-" + life;
+        String group = "workers-" + life;
+        send(
+                url,
+                "POST /api/v1/topics application/json {\"name\": \"%s\", \"config\": {\"keepUnsettled\": true}}"
+                        .formatted(topic),
+                "PUT /api/v1/groups/%s application/json {\"ackMode\": \"QUEUE\", \"maxAttempts\": 7, \"brakePercent\": 100, \"filter\": \"kind = 'job'\"}"
+                        .formatted(group),
+                "POST /api/v1/topics application/json {\"name\": \"later-%d\"}".formatted(life),
+                "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year".formatted(life, DELAY));
+        work(grpcAddress, topic, group);
+        send(
+                url,
+                "PATCH /api/v1/topics/%s/groups/%s/messages/0/1 application/json {\"payload\": \"edited\", \"encoding\": \"utf8\"}"
+                        .formatted(topic, group),
+                "POST /api/v1/access/users application/json {\"name\": \"%s\", \"password\": \"%s\", \"roles\": [\"billing\"]}"
+                        .formatted(USER + life, PASSWORD),
+                "POST /api/v1/access/rules application/json {\"role\": \"billing\", \"operations\": [\"consume\"], \"resource\": \"topic:%s\"}"
+                        .formatted(topic),
+                "PUT /api/v1/access/quotas application/json {\"user\": \"%s\", \"connections\": 9}"
+                        .formatted(USER + life),
+                "POST /api/v1/access/tokens application/json {\"label\": \"nightly\", \"owner\": \"%s\"}"
+                        .formatted(USER + life));
+    }
+
+    private static void send(String url, String... requests) throws IOException, InterruptedException {
+        Promises answers = RestPromises.of(url, List.of(requests));
+        for (String request : requests) {
+            if (answers.lines(request).stream().noneMatch(line -> line.startsWith("status 2"))) {
+                throw new IOException("%s failed: %s".formatted(request, answers.lines(request)));
+            }
+        }
+    }
+
+    private static void work(String grpcAddress, String topic, String group) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(grpcAddress).usePlaintext().build();
+        try {
+            MessageQueueServiceBlockingStub calls = MessageQueueServiceGrpc.newBlockingStub(channel);
+            for (int i = 0; i < ACTIONS.size() + READY; i++) {
+                var published = calls.publish(PublishRequest.newBuilder()
+                        .setTopic(topic)
+                        .setKey(ByteString.copyFromUtf8("key " + i))
+                        .putHeaders("kind", "job")
+                        .setPayload(ByteString.copyFromUtf8("job " + i))
+                        .build());
+            }
+            for (Action action : ACTIONS) {
+                String token = calls.receive(ReceiveRequest.newBuilder()
+                                .setTopic(topic)
+                                .setConsumerGroup(group)
+                                .setMessagesMax(1)
+                                .setWait(Duration.newBuilder().setSeconds(20))
+                                .build())
+                        .getMessages(0)
+                        .getToken();
+                var settled = calls.settle(SettleRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup(group)
+                        .addSettlements(Settlement.newBuilder()
+                                .setToken(token)
+                                .setAction(action)
+                                .setReason(action == Action.ACK ? "" : "because of " + action))
+                        .build());
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Adds what both lives of a server have stored. */
+    static void read(String url, Promises found) throws IOException, InterruptedException {
+        List<String> requests = new ArrayList<>(List.of(
+                "GET /api/v1/access/users",
+                "GET /api/v1/access/rules",
+                "GET /api/v1/access/quotas",
+                "GET /api/v1/access/tokens"));
+        for (int life = 0; life < 2; life++) {
+            String queue = "GET /api/v1/topics/jobs-%d/groups/workers-%d".formatted(life, life);
+            requests.add("GET /api/v1/groups/workers-" + life);
+            requests.add(queue + "/messages?state=dead&encoding=utf8");
+            requests.add(queue + "/messages?state=parked&encoding=utf8");
+            RestValues.add(url, "GET /api/v1/access/me", USER + life + ":" + PASSWORD, found);
+            found.add(
+                    "scheduled in later-" + life,
+                    List.of("messages " + RestValues.scheduledOrDue(url, "later-" + life)));
+        }
+        for (String request : requests) {
+            RestValues.add(url, request, "", found);
+        }
+    }
+}

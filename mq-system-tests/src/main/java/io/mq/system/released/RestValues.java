@@ -1,0 +1,73 @@
+package io.mq.system.released;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Stored state as REST reports it: a line for each value. */
+final class RestValues {
+
+    /** Members that depend on the clock, on what has been read ahead, or on wording. */
+    private static final Pattern NOT_STORED =
+            Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems)|state");
+
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private RestValues() {}
+
+    /** @param credentials {@code user:password}, or empty */
+    static void add(String url, String request, String credentials, Promises found)
+            throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        flatten("", get(url + request.substring("GET ".length()), credentials), lines);
+        found.add(credentials.isEmpty() ? request : request + " as " + credentials, lines);
+    }
+
+    /** Messages of a topic, whether or not they have become due since they were recorded. */
+    static long scheduledOrDue(String url, String topic) throws IOException, InterruptedException {
+        JsonObject described = get(url + "/api/v1/topics/" + topic, "").getAsJsonObject();
+        return Stream.of("scheduled", "messages")
+                .filter(described::has)
+                .mapToLong(name -> described.get(name).getAsLong())
+                .sum();
+    }
+
+    private static JsonElement get(String url, String credentials) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
+        if (!credentials.isEmpty()) {
+            request.header(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+        }
+        return JsonParser.parseString(
+                HTTP.send(request.build(), BodyHandlers.ofString()).body());
+    }
+
+    private static void flatten(String path, JsonElement value, List<String> lines) {
+        if (NOT_STORED.matcher(path).matches()) {
+            return;
+        }
+        if (value.isJsonObject()) {
+            value.getAsJsonObject()
+                    .asMap()
+                    .forEach((name, member) -> flatten(path.isEmpty() ? name : path + "." + name, member, lines));
+        } else if (value.isJsonArray()) {
+            for (int i = 0; i < value.getAsJsonArray().size(); i++) {
+                flatten(path + "[" + i + "]", value.getAsJsonArray().get(i), lines);
+            }
+        } else {
+            lines.add(path + " " + value);
+        }
+    }
+}
