@@ -21,6 +21,7 @@ public final class BatchBuilder {
     private ByteBuffer buffer = allocate(INITIAL_BYTES);
 
     private int count;
+    private boolean hasTtl;
 
     public BatchBuilder(Compression compression) {
         this.compression = compression;
@@ -71,6 +72,7 @@ public final class BatchBuilder {
         ensureRoom(1 + Varint.sizeOf(size) + size);
         encode(record, size, buffer);
         count++;
+        hasTtl |= record.hasTtl();
     }
 
     /** Writes a record as an element of {@code mq.Records}. */
@@ -105,7 +107,8 @@ public final class BatchBuilder {
         byte[] bytes = compression == Compression.NONE
                 ? Arrays.copyOf(buffer.array(), buffer.position())
                 : compress(buffer, compression);
-        RecordBatch batch = RecordBatch.around(bytes, count, compression, regionSize);
+        RecordBatch batch =
+                RecordBatch.around(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
         clear();
         return batch;
     }
@@ -122,5 +125,6 @@ public final class BatchBuilder {
     private void clear() {
         buffer.position(RecordBatch.HEADER_BYTES);
         count = 0;
+        hasTtl = false;
     }
 }

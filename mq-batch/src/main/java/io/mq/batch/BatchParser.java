@@ -15,6 +15,7 @@ import java.nio.ByteOrder;
 public final class BatchParser {
 
     private static final int MAGIC = 2;
+    private static final int LEADER_EPOCH = 5;
     private static final int COUNT = 6;
     private static final int ATTRIBUTES = 7;
     private static final int UNCOMPRESSED_SIZE = 8;
@@ -28,7 +29,7 @@ public final class BatchParser {
 
     private final ProtoInput in;
 
-    /** The numbers, by field; what the server stamps is among them and not used. */
+    /** The numbers, by field; what the server stamps is among them and not kept. */
     private final long[] numbers = new long[FIELDS];
 
     private byte[] bytes = new byte[RecordBatch.HEADER_BYTES];
@@ -65,15 +66,16 @@ public final class BatchParser {
             }
         }
         return RecordBatch.received(
-                bytes,
-                (int) numbers[MAGIC],
-                (int) numbers[COUNT],
-                (int) numbers[ATTRIBUTES],
-                (int) numbers[UNCOMPRESSED_SIZE],
-                numbers[PRODUCER_ID],
-                (int) numbers[PRODUCER_EPOCH],
-                (int) numbers[BASE_SEQUENCE],
-                (int) numbers[RECORDS_CRC]);
+                        bytes,
+                        (int) numbers[MAGIC],
+                        (int) numbers[COUNT],
+                        (int) numbers[ATTRIBUTES],
+                        (int) numbers[UNCOMPRESSED_SIZE],
+                        numbers[PRODUCER_ID],
+                        (int) numbers[PRODUCER_EPOCH],
+                        (int) numbers[BASE_SEQUENCE],
+                        (int) numbers[RECORDS_CRC])
+                .declaringNoTtl(numbers[LEADER_EPOCH] == RecordBatch.NO_TTL);
     }
 
     private void note(int field, long value) {

@@ -21,6 +21,9 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** The bounds on the number of messages cover so many headers each. */
     private static final int HEADERS_USUAL = 16;
 
+    /** The header that holds a message's own time to live, in milliseconds. */
+    public static final String TTL_HEADER = "mq.ttl";
+
     public record Header(String name, String value) {}
 
     /** What the size limit of a message counts: key, payload and headers. */
@@ -36,6 +39,15 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** What an unusual number of headers takes of the heap beyond their text; 0 for most records. */
     public int headerOverheadBytes() {
         return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;
+    }
+
+    boolean hasTtl() {
+        for (int i = 0; i < headers.size(); i++) {
+            if (headers.get(i).name().equals(TTL_HEADER)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** This record with more headers, in the place of those that have their names. */

@@ -23,7 +23,8 @@ import java.util.zip.CRC32C;
  * <tr><td>10</td><td>15 + 4</td><td>2 magic: 'M' 'Q' 'B' and the format version, 1</td></tr>
  * <tr><td>15</td><td>19 + 8</td><td>3 base_offset: of the first record; stamped</td></tr>
  * <tr><td>24</td><td>21 + 8</td><td>4 append_time: milliseconds since 1970; stamped</td></tr>
- * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch; stamped</td></tr>
+ * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch; stamped. Until then, a producer may put {@link #NO_TTL}
+ *     here</td></tr>
  * <tr><td>38</td><td>35 + 4</td><td>6 count: records, at least 1</td></tr>
  * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 the codec, bit 3 whether it is a {@link SealedBatch}, the rest
  *     0</td></tr>
@@ -68,6 +69,12 @@ public final class RecordBatch {
     static final int RECORDS_CRC_AT = 73;
     static final int RECORDS_LENGTH_AT = 78;
 
+    /**
+     * In {@code leader_epoch} of a batch that is not stamped yet: none of its records has a time to live. Every release overwrites
+     * the field, so the declaration changes no stored or delivered byte.
+     */
+    static final int NO_TTL = 'N' | 'T' << 8 | 'T' << 16 | 'L' << 24;
+
     /** Set in the attributes of a {@link SealedBatch}. */
     static final int SEALED = 1 << 3;
 
@@ -88,7 +95,9 @@ public final class RecordBatch {
     /** Makes a batch of these records, uncompressed, not yet stamped. */
     public static RecordBatch of(List<Record> records) {
         int regionSize = 0;
+        boolean hasTtl = false;
         for (Record record : records) {
+            hasTtl |= record.hasTtl();
             regionSize = Math.addExact(regionSize, BatchBuilder.sizeOf(record));
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.addExact(HEADER_BYTES, regionSize));
@@ -96,7 +105,8 @@ public final class RecordBatch {
         for (Record record : records) {
             BatchBuilder.encode(record, RecordCodec.sizeOf(record), bytes);
         }
-        return around(bytes.array(), records.size(), Compression.NONE, regionSize);
+        return around(bytes.array(), records.size(), Compression.NONE, regionSize)
+                .declaringNoTtl(!hasTtl);
     }
 
     /** Puts a header before a records region; {@code bytes} has the region after room for the header. */
@@ -218,6 +228,16 @@ public final class RecordBatch {
 
     public int count() {
         return bytes.getInt(COUNT_AT);
+    }
+
+    /** Whether its producer has declared that no record has a time to live; false once it is {@linkplain #stamp stamped}. */
+    public boolean declaresNoTtl() {
+        return leaderEpoch() == NO_TTL;
+    }
+
+    RecordBatch declaringNoTtl(boolean isDeclared) {
+        bytes.putInt(LEADER_EPOCH_AT, isDeclared ? NO_TTL : 0);
+        return this;
     }
 
     /** All bytes, ready to be written. */

@@ -37,14 +37,25 @@ class BatchParserTest {
         other.writeBytes(bytes(0xA0, 1, 0x96, 1, 0xAA, 1, 2, 'h', 'i', 0xB5, 1, 1, 2, 3, 4));
         other.writeBytes(bytes(0xB9, 1, 1, 2, 3, 4, 5, 6, 7, 8));
         // all numbers, backwards, each 5 or 9 bytes of the stored header
-        int[] at = {72, 67, 62, 53, 48, 43, 38, 10};
-        int[] size = {5, 5, 5, 9, 5, 5, 5, 5};
+        int[] at = {72, 67, 62, 53, 48, 43, 38, 33, 10};
+        int[] size = {5, 5, 5, 9, 5, 5, 5, 5, 5};
         for (int i = 0; i < at.length; i++) {
             other.write(stored, at[i] - FRAME_BYTES, size[i]);
         }
         RecordBatch parsed = parse(other.toByteArray());
         parsed.requireSound(1 << 20, 1 << 20);
         assertThat(parsed.bytes()).isEqualTo(batch.bytes());
+    }
+
+    @Test
+    void builderDeclaresNoTtlForEachBatchWithoutOne() throws IOException {
+        BatchBuilder builder = new BatchBuilder(Compression.LZ4);
+        builder.add(Records.record("key", "brief", new Record.Header(Record.TTL_HEADER, "1")));
+        builder.add(Records.record("lasting"));
+        assertThat(parse(message(builder.build())).declaresNoTtl()).isFalse();
+
+        builder.add(Records.record("lasting"));
+        assertThat(parse(message(builder.build())).declaresNoTtl()).isTrue();
     }
 
     @Test

@@ -20,7 +20,6 @@ import java.util.OptionalInt;
 public final class Message {
 
     private static final int ANY_PARTITION = -1;
-    private static final String TTL_HEADER = "mq.ttl";
 
     private final Record record;
     private final int partition;
@@ -72,7 +71,8 @@ public final class Message {
      */
     public Message withTtl(Duration ttl) {
         Arguments.require(ttl.toMillis() > 0, "ttl is " + ttl + ", expected 1 ms or more");
-        return new Message(record.with(List.of(new Header(TTL_HEADER, Long.toString(ttl.toMillis())))), partition);
+        return new Message(
+                record.with(List.of(new Header(Record.TTL_HEADER, Long.toString(ttl.toMillis())))), partition);
     }
 
     /**

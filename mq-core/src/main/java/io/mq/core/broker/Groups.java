@@ -232,6 +232,7 @@ public final class Groups {
         List<QueueFigures> figures = queues.figures(group);
         List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
         figures.forEach(queue -> problems.addAll(queue.pauses()));
+        topics.forEach(topic -> state.topic(topic).ifPresent(t -> problems.addAll(queues.damage(group, t))));
         return new GroupDescription(
                 group,
                 members,

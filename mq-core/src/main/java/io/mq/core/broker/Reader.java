@@ -229,7 +229,7 @@ public final class Reader {
         }
         Sieve sieve = sieve(topic);
         BatchCutter.Cut cut =
-                new BatchCutter(sieve, id, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
+                new BatchCutter(sieve, id, log, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
         return cut.slice().isEmpty()
                 ? new Step<>(null, sieve.resumeAt(log, slice, cut.nextOffset()))
                 : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());
@@ -272,6 +272,9 @@ public final class Reader {
             }
             if (messages.isEmpty()) {
                 return new Step<>(null, sieve.resumeAt(log, slice, cursor.nextOffset()));
+            }
+            if (messages.size() == messagesMax) {
+                break;
             }
             slice = context.batches().read(id, log, cursor, READ_BYTES);
         }

@@ -55,6 +55,9 @@ final class PartitionReader implements Tenure {
     /** Follows what the subscriber takes, so that little is cut in vain for one with little credit. */
     private int cutBatchesMax = CUT_BATCHES_MIN;
 
+    /** Whether the last batches had to be sifted: a large one is then taken from the cache, and not decompressed for each cut. */
+    private boolean isSifting;
+
     PartitionReader(
             StateView state,
             String group,
@@ -168,7 +171,7 @@ final class PartitionReader implements Tenure {
             int bytesMax = Math.min(
                     subscriber.readBytesMax(), sieve.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
             boolean takesMessages = subscriber instanceof MessageSubscriber;
-            LogSlice slice = takesMessages || sieve.isFine()
+            LogSlice slice = takesMessages || isSifting || sieve.isFine()
                     ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
                     : log.read(cursor, bytesMax, buffers);
             return send(slice, sieve, subscriber, context);
@@ -195,7 +198,7 @@ final class PartitionReader implements Tenure {
         }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
         LogSlice slice = log.readTail(cursor, subscriber.readBytesMax(), buffers);
-        if (subscriber instanceof MessageSubscriber) {
+        if (subscriber instanceof MessageSubscriber || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), slice)) {
             slice = BatchCache.smallBatchesOf(slice, subscriber.readBytesMax());
         }
         return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, sieve, subscriber, context));
@@ -231,8 +234,9 @@ final class PartitionReader implements Tenure {
     /** @return the offset to go on at */
     private long offerBatches(LogSlice opened, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
         long from = cursor.nextOffset();
-        BatchCutter.Cut cut =
-                new BatchCutter(sieve, partition, attempts, subscriber.readBytesMax(), cutBatchesMax).cut(opened, from);
+        BatchCutter.Cut cut = new BatchCutter(sieve, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
+                .cut(opened, from);
+        isSifting = cut.isSifted();
         if (cut.slice().isEmpty()) {
             return cut.nextOffset();
         }

@@ -1,5 +1,6 @@
 package io.mq.core.delivery;
 
+import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -53,7 +54,24 @@ public final class Sieve {
         return ttlMillis != Expiry.NEVER && batch.appendTimeMillis() + ttlMillis <= nowMillis;
     }
 
-    /** @throws io.mq.batch.InvalidBatchException where the record had to be read, and is none */
+    /** Whether a record of the batch can expire. Decompresses the batch; false where nobody can read it. */
+    boolean hasTtl(RecordBatch batch) {
+        try {
+            for (ByteBuffer record : batch.records()) {
+                if (TtlHeader.mayBeIn(record)
+                        && RecordCodec.isRecord(record)
+                        && !RecordCodec.hasTooManyHeaders(record)
+                        && Expiry.of(topic, RecordCodec.decode(record), 0) != Expiry.NEVER) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (InvalidBatchException e) {
+            return false;
+        }
+    }
+
+    /** @throws InvalidBatchException where the record had to be read, and is none */
     public boolean admits(RecordBatch batch, ByteBuffer encoded, int attempt) {
         if (hasExpired(batch)) {
             return false;

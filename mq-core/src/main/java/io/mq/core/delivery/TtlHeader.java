@@ -1,7 +1,5 @@
 package io.mq.core.delivery;
 
-import io.mq.batch.Compression;
-import io.mq.batch.RecordBatch;
 import io.mq.core.message.Expiry;
 import java.nio.ByteBuffer;
 
@@ -20,19 +18,6 @@ final class TtlHeader {
     private static final int LENGTH_BITS_MAX = 28;
 
     private TtlHeader() {}
-
-    /** False also where the batch is compressed or has several records. */
-    static boolean mayBeInSingle(RecordBatch batch) {
-        if (batch.count() != 1 || batch.compression() != Compression.NONE) {
-            return false;
-        }
-        ByteBuffer bytes = batch.bytes();
-        int lastOfLength = RecordBatch.HEADER_BYTES + 1;
-        while (bytes.get(lastOfLength) < 0) {
-            lastOfLength++;
-        }
-        return mayBeIn(bytes.position(lastOfLength + 1));
-    }
 
     static boolean mayBeIn(ByteBuffer record) {
         int end = record.limit();

@@ -12,7 +12,7 @@ public final class Expiry {
     public static final long NEVER = Long.MAX_VALUE;
 
     /** Has a message's time to live in milliseconds. A value that is no positive number means nothing. */
-    public static final String HEADER = "mq.ttl";
+    public static final String HEADER = Record.TTL_HEADER;
 
     private static final Pattern MILLIS = Pattern.compile("[1-9][0-9]{0,14}");
     private static final Duration TTL_MAX = Duration.ofDays(36_500);

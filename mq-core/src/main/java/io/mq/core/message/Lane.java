@@ -25,6 +25,18 @@ public enum Lane {
         this.delayMax = delayMax;
     }
 
+    public Duration delayMax() {
+        return delayMax;
+    }
+
+    /** @param log a side log */
+    public static Lane of(PartitionId log) {
+        return Arrays.stream(values())
+                .filter(lane -> log.main().side(lane).equals(log))
+                .findAny()
+                .orElseThrow();
+    }
+
     /** @param delay more than zero */
     public static Lane of(Duration delay) {
         return Arrays.stream(values())

@@ -4,10 +4,12 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +24,10 @@ final class Browser {
     private static final int LOOKED_AT_MAX = 10_000;
 
     private static final long LOOKED_AT_BYTES_MAX = 16 << 20;
+
+    /** Is listed in place of a damaged record. */
+    private static final Record DAMAGED =
+            new Record(Optional.empty(), ByteBuffer.allocate(0), List.of(new Record.Header("mq.damaged", "true")));
 
     private final QueueContext context;
     private final Explainer explainer;
@@ -82,11 +88,9 @@ final class Browser {
     Optional<ListedMessage> show(Backlog backlog, Item item) {
         PartitionId partition = backlog.id().partition();
         Optional<Record> original = item.notes().isEdited()
-                ? context.records()
-                        .content(topic, item.notes().original().orElseGet(() -> new Place(partition, item.offset())))
+                ? content(item.notes().original().orElseGet(() -> new Place(partition, item.offset())))
                 : Optional.empty();
-        return context.records()
-                .content(topic, item.content())
+        return content(item.content())
                 .map(record -> new ListedMessage(
                         new QueuedRecord(
                                 topic,
@@ -96,6 +100,15 @@ final class Browser {
                                 record),
                         explainer.explain(backlog, item),
                         original));
+    }
+
+    private Optional<Record> content(Place place) {
+        try {
+            return context.records().content(topic, place);
+        } catch (BrokerException e) {
+            DamagedRecords.requireDamage(e);
+            return Optional.of(DAMAGED);
+        }
     }
 
     private static int sizeOf(ListedMessage listed) {

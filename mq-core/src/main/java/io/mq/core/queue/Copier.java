@@ -11,6 +11,7 @@ import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.Lane;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -95,8 +96,23 @@ final class Copier {
         List<Item> gone = new ArrayList<>();
         long bytes = 0;
         for (Item item : items) {
-            Optional<Record> copy =
-                    context.records().content(topic, item.content()).map(record -> copyOf.apply(item, record));
+            Optional<Record> content;
+            try {
+                content = context.records().content(topic, item.content());
+            } catch (BrokerException e) {
+                DamagedRecords.requireDamage(e);
+                if (purpose == Purpose.EDIT) {
+                    throw e;
+                }
+                // Retention takes it as any message that no consumer has had. Other damaged ones wait for a person.
+                if (DamageReport.isParkedAsDamaged(item)
+                        && item.attempts() == 0
+                        && item.notes().copy().isEmpty()) {
+                    gone.add(item);
+                }
+                continue;
+            }
+            Optional<Record> copy = content.map(record -> copyOf.apply(item, record));
             if (copy.isEmpty()) {
                 gone.add(item);
                 continue;

@@ -295,10 +295,26 @@ final class Dispatcher {
 
     private void hand(Member member, Parcel.Share share) {
         if (members.contains(member)) {
-            member.leased(topic, share);
+            member.leased(topic, withoutDamaged(share));
         } else {
             context.settleUnanswered(topic, share.queue(), share.released());
         }
+    }
+
+    /** Parks those that are known to be damaged, so that a call goes on to the next messages instead of returning none. */
+    private Parcel.Share withoutDamaged(Parcel.Share share) {
+        if (context.records().damaged().isEmpty()) {
+            return share;
+        }
+        Map<Boolean, List<Granted>> byDamage = share.granted().stream()
+                .collect(Collectors.partitioningBy(each -> context.records().isDamaged(each.content())));
+        context.settleUnanswered(
+                topic,
+                share.queue(),
+                byDamage.get(true).stream()
+                        .map(each -> DamageReport.park(each.offset(), share.leaseId()))
+                        .toList());
+        return new Parcel.Share(share.queue(), share.leaseId(), byDamage.get(false));
     }
 
     private void failed(Offer offer, List<Appetite> chosen, List<Want> wants, BrokerException reason) {

@@ -5,7 +5,9 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UnscheduleCommand.NextDue;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.Lane;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -14,6 +16,8 @@ import io.mq.core.state.Timetable;
 import io.mq.core.state.Timetable.PageView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +60,9 @@ final class DueMessages {
         /** Of the earliest that waits; negative where none does. */
         int position = -1;
 
+        /** Whether something of the page is damaged, and has to be tried again. */
+        boolean hasDamage;
+
         Cursor(PageView page) {
             this.page = page;
         }
@@ -89,11 +96,11 @@ final class DueMessages {
             timetable.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
         }
         gather();
-        if (!opened.isEmpty()) {
-            List<NextDue> pages = opened.stream()
-                    .filter(cursor -> cursor.page.stored().isPresent())
-                    .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), cursor.dueAt()))
-                    .toList();
+        List<NextDue> pages = opened.stream()
+                .filter(cursor -> cursor.page.stored().isPresent())
+                .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), nextLook(cursor)))
+                .toList();
+        if (!places.isEmpty() || !pages.isEmpty()) {
             Optional<RecordBatch> batch = records.isEmpty()
                     ? Optional.empty()
                     : Optional.of(context.host().storable(topic, partition, records));
@@ -102,6 +109,10 @@ final class DueMessages {
         }
         return QueueContext.all(commands)
                 .thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));
+    }
+
+    private long nextLook(Cursor cursor) {
+        return cursor.hasDamage ? Math.min(cursor.dueAt(), now + DamagedRecords.RETRY.toMillis()) : cursor.dueAt();
     }
 
     private CompletableFuture<Boolean> store(PageView page) {
@@ -128,18 +139,42 @@ final class DueMessages {
     }
 
     private void open(Cursor cursor) {
-        ByteBuffer packed = cursor.page
-                .stored()
-                .map(place ->
-                        context.records().find(place).orElseThrow().record().payload())
-                .orElse(cursor.page.dueTimes());
-        cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
+        try {
+            ByteBuffer packed = cursor.page
+                    .stored()
+                    .map(place ->
+                            context.records().find(place).orElseThrow().record().payload())
+                    .orElse(cursor.page.dueTimes());
+            cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
+        } catch (BrokerException e) {
+            // The due times are lost. They were stored after the messages, so none of those is due later than this.
+            long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
+                    + Lane.of(cursor.page.log()).delayMax().toMillis();
+            cursor.dueTimes = new long[cursor.page.waiting().length()];
+            Arrays.fill(cursor.dueTimes, latest);
+            cursor.hasDamage = true;
+        }
         opened.add(cursor);
+    }
+
+    private DamagedRecords.Range damageAt(Place place, BrokerException failure) {
+        DamagedRecords.requireDamage(failure);
+        return context.records().damaged().find(place).orElseThrow(() -> failure);
     }
 
     private boolean tryTake(Cursor cursor) {
         Place place = cursor.page.place(cursor.position);
-        Optional<StoredRecords.Stored> stored = context.records().find(place);
+        Optional<StoredRecords.Stored> stored;
+        try {
+            stored = context.records().find(place);
+        } catch (BrokerException e) {
+            // Only this step's view of the page passes over them: they wait until they are cancelled or restored.
+            long damaged = damageAt(place, e).end() - place.offset();
+            BitSet waiting = cursor.page.waiting();
+            waiting.clear(cursor.position, (int) Math.min(waiting.length(), cursor.position + damaged));
+            cursor.hasDamage = true;
+            return true;
+        }
         bytes += stored.map(StoredRecords.Stored::bytes).orElse(0);
         if (!records.isEmpty() && bytes > QueueContext.BYTES_MAX) {
             return false;

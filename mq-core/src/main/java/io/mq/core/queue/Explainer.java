@@ -172,7 +172,10 @@ final class Explainer {
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
                 status.shown(),
-                text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer said: " + reason),
+                DamageReport.isParkedAsDamaged(item)
+                        ? "The message is damaged on disk, and has been parked since %s. Skip it, or restore the file and free it."
+                                .formatted(time.get())
+                        : text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer said: " + reason),
                 item.attempts(),
                 item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),

@@ -4,6 +4,7 @@ import io.mq.core.backlog.Backlog.Outlook;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Place;
@@ -74,7 +75,15 @@ final class Intake {
         List<Arrival> arrivals = new ArrayList<>();
         long offset = from;
         for (long bytes = 0; offset < from + count && bytes < READ_BYTES_MAX; offset++) {
-            Optional<Stored> stored = records.find(new Place(queue.partition(), offset));
+            Place place = new Place(queue.partition(), offset);
+            Optional<Stored> stored;
+            try {
+                stored = records.find(place);
+            } catch (BrokerException e) {
+                DamagedRecords.requireDamage(e);
+                arrivals.add(damagedArrival(place));
+                continue;
+            }
             bytes += stored.map(Stored::bytes).orElse(0);
             if (stored.isPresent()
                     && filter.matches(stored.get().record(), stored.get().appendedAt(), 1)) {
@@ -82,6 +91,15 @@ final class Intake {
             }
         }
         return new Admission(from, offset, arrivals);
+    }
+
+    /** Its key and size are unknown, so it blocks nothing. It is parked when its turn comes. */
+    private Arrival damagedArrival(Place place) {
+        long appendedAt = records.damaged()
+                .find(place)
+                .map(DamagedRecords.Range::appendedAt)
+                .orElse(0L);
+        return new Arrival(place.offset(), 0, 0, appendedAt, 0);
     }
 
     private static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -85,9 +86,24 @@ public final class Parcel {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<Verdict> dropped = new ArrayList<>();
+        // A message that was damaged when its queue came to it has no size, so the lease could not bound these.
+        long unsizedBytes = 0;
         for (Granted each : share.granted) {
-            Optional<Record> record =
-                    context.records().content(topic, each.content()).or(() -> readMoved(share.queue, each.offset()));
+            if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {
+                dropped.add(new Verdict(each.offset(), share.leaseId, Verb.RELEASE));
+                continue;
+            }
+            Optional<Record> record;
+            try {
+                record = context.records()
+                        .content(topic, each.content())
+                        .or(() -> readMoved(share.queue, each.offset()));
+            } catch (BrokerException e) {
+                DamagedRecords.requireDamage(e);
+                dropped.add(DamageReport.park(each.offset(), share.leaseId));
+                continue;
+            }
+            unsizedBytes += each.bytes() == 0 ? record.map(Record::sizeInBytes).orElse(0) : 0;
             if (record.isPresent() && filter.matches(record.get(), each.appendedAt(), each.attempt())) {
                 messages.add(new LeasedMessage(
                         new QueuedRecord(

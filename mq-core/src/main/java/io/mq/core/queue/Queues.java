@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Queue groups as their consumers have them. A {@link BrokerException} is thrown where a request is refused at once; a later refusal
@@ -149,6 +151,29 @@ public final class Queues {
                 : List.of();
     }
 
+    /** Names the damaged messages that a group of either kind is not given: those of its queues, and scheduled ones. */
+    public List<String> damage(String group, Topic topic) {
+        Stream<String> queued = context.state().settings(group).isQueue()
+                ? context.state().backlogs(group, topic).stream()
+                        .flatMap(backlog -> DamageReport.of(context, topic, backlog).stream())
+                : Stream.empty();
+        return Stream.concat(queued, scheduledDamage(candidate -> candidate.id() == topic.id()))
+                .toList();
+    }
+
+    private Stream<String> scheduledDamage(Predicate<Topic> which) {
+        return context.records().damaged().isEmpty()
+                ? Stream.empty()
+                : context.state()
+                        .timetables()
+                        .flatMap(timetable -> context
+                                .state()
+                                .topic(timetable.log().topicId())
+                                .filter(which)
+                                .flatMap(topic -> DamageReport.of(context, topic, timetable))
+                                .stream());
+    }
+
     /** Messages that are neither done nor dead; empty for a log group. */
     public Optional<Long> unsettled(String group, Topic topic, int partition) {
         return Optional.of(context.state())
@@ -161,6 +186,11 @@ public final class Queues {
 
     /** What is wrong with the queues of this node as a whole, for its health. */
     public List<String> problems() {
+        return Stream.concat(memoryProblems().stream(), scheduledDamage(any -> true))
+                .toList();
+    }
+
+    private List<String> memoryProblems() {
         return context.memory().isShort()
                 ? List.of(
                         "queue groups have as many unsettled and dead messages as mq.queues.state-bytes-max allows; settle, redrive or skip some, or raise it")

@@ -9,6 +9,7 @@ import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -44,6 +45,7 @@ final class StoredRecords {
 
     private final StateView state;
     private final DeliveryContext context;
+    private final DamagedRecords damaged;
 
     /** The batch that was used last; may be null. */
     private volatile Batch recent;
@@ -70,12 +72,18 @@ final class StoredRecords {
     StoredRecords(StateView state, DeliveryContext context) {
         this.state = state;
         this.context = context;
+        this.damaged = new DamagedRecords(context.nanoClock());
+    }
+
+    DamagedRecords damaged() {
+        return damaged;
     }
 
     /**
      * Empty where it is gone for good, or where nobody can read what its producer sent.
      *
-     * @throws BrokerException where this node cannot read it, and another one or a later attempt may
+     * @throws BrokerException where this node cannot read it, and another one or a later attempt may; see {@link
+     *     DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
         Optional<Batch> batch = remembered(place).or(() -> read(place));
@@ -94,9 +102,31 @@ final class StoredRecords {
         return item.notes()
                 .deadLetter()
                 .filter(place -> item.status() == Status.BURIED)
-                .flatMap(this::find)
+                .flatMap(this::findUnlessDamaged)
                 .map(stored -> DeadLetter.reasonOf(stored.record()))
                 .orElse(item.notes().reason());
+    }
+
+    /** Whether a record was found damaged before, and still is. Reads the disk only for such a one. */
+    boolean isDamaged(Place place) {
+        if (damaged.find(place).isEmpty()) {
+            return false;
+        }
+        try {
+            var unused = find(place);
+            return false;
+        } catch (BrokerException e) {
+            return damaged.findRecent(place).isPresent();
+        }
+    }
+
+    private Optional<Stored> findUnlessDamaged(Place place) {
+        try {
+            return find(place);
+        } catch (BrokerException e) {
+            DamagedRecords.requireDamage(e);
+            return Optional.empty();
+        }
     }
 
     private Optional<Stored> decode(Batch batch, Place place) {
@@ -124,10 +154,19 @@ final class StoredRecords {
         SegmentLog log = state.log(place.log())
                 .filter(found -> place.offset() < found.end())
                 .orElseThrow(StoredRecords::notHere);
+        Optional<DamagedRecords.Range> known = damaged.findRecent(place);
+        if (known.isPresent() && place.offset() >= log.start()) {
+            throw known.get().failure();
+        }
         try {
-            LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), READ_BYTES);
-            return Optional.of(
-                    remember(topic, place.log(), context.opener().open(place.log(), log, slice, ByteBuffer::allocate)));
+            Batch batch = remember(topic, place.log(), readSound(log, place));
+            damaged.remove(place);
+            return Optional.of(batch);
+        } catch (CorruptFileException e) {
+            BrokerException failure = context.unreadable(e);
+            long appendedAt = log.findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
+            damaged.add(place, log.endOfDamage(place.offset()), appendedAt, failure);
+            throw failure;
         } catch (OffsetOutOfRangeException e) {
             // A log that makes way for another node's looks as if retention had emptied it.
             if (!state.log(place.log()).equals(Optional.of(log))) {
@@ -137,6 +176,21 @@ final class StoredRecords {
         } catch (IOException e) {
             throw context.unreadable(e);
         }
+    }
+
+    private LogSlice readSound(SegmentLog log, Place place) throws IOException, OffsetOutOfRangeException {
+        try {
+            return read(log, place, READ_BYTES);
+        } catch (CorruptFileException e) {
+            // The damage may lie after the wanted batch, where the file is cut short or a later batch cannot be
+            // decrypted.
+            return read(log, place, 1);
+        }
+    }
+
+    private LogSlice read(SegmentLog log, Place place, int bytesMax) throws IOException, OffsetOutOfRangeException {
+        LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), bytesMax);
+        return context.opener().open(place.log(), log, slice, ByteBuffer::allocate);
     }
 
     private static BrokerException notHere() {

@@ -156,7 +156,7 @@ public final class Timetable {
         return (int) (offset % PAGE_OFFSETS);
     }
 
-    synchronized boolean isWaiting(long offset) {
+    public synchronized boolean isWaiting(long offset) {
         Page page = pages.get(offset / PAGE_OFFSETS);
         return page != null && page.waiting.get(positionOf(offset));
     }

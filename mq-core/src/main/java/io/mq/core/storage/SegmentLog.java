@@ -51,6 +51,7 @@ public final class SegmentLog {
     private UnseenBatches unseen;
 
     private final LogTail tail = new LogTail();
+    private final OffsetRanges withoutTtl = new OffsetRanges();
 
     /** Owned by the state machine's thread. Whether the log's directory is known to be there. */
     private boolean hasDirectory;
@@ -114,6 +115,11 @@ public final class SegmentLog {
         return end;
     }
 
+    /** Offsets that are known to have no time to live of their own. Not stored: readers add what they find out. */
+    public OffsetRanges withoutTtl() {
+        return withoutTtl;
+    }
+
     /** Bytes in all segments. */
     public long sizeInBytes() {
         long bytes = 0;
@@ -136,6 +142,9 @@ public final class SegmentLog {
     public long append(RecordBatch batch, int leaderEpoch) throws IOException {
         LogSegment active = segmentFor(batch.sizeInBytes());
         long baseOffset = appended;
+        if (batch.declaresNoTtl()) {
+            withoutTtl.add(baseOffset, baseOffset + batch.count());
+        }
         batch.stamp(baseOffset, leaderEpoch);
         active.reserve(batch);
         if (unseen == null) {

@@ -112,7 +112,7 @@ public final class BrokerFixture implements AutoCloseable {
         return store;
     }
 
-    Path root() {
+    public Path root() {
         return root;
     }
 

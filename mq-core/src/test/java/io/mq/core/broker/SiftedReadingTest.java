@@ -34,10 +34,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What readers of the log get of filtered and expired messages. A message's payload begins with its offset. */
 class SiftedReadingTest {
@@ -246,17 +249,66 @@ class SiftedReadingTest {
                 .containsExactly(2000L);
     }
 
-    @Test
-    void largerBatchesStayUnreadUnlessTheTopicHasATtl() {
-        publish(BRIEF);
-        publish(BRIEF, OTHER);
-        fixture.passTime(Duration.ofSeconds(1));
-        publish(BRIEF);
+    private List<Long> fetchBatches(long offset) {
+        return offsetsIn(fixture.broker()
+                .reader()
+                .fetchBatches("t", 0, offset, 1 << 20, Duration.ZERO)
+                .join()
+                .batches());
+    }
 
-        assertSubscriberGets("", List.of(2L, 3L));
-        consume("", 100).awaitOffsets(List.of(1L, 2L, 3L));
-        topicTtl(Duration.ofDays(1));
-        consume("", 100).awaitOffsets(List.of(2L, 3L));
+    @ParameterizedTest
+    @EnumSource
+    void expiredMessageIsNotDeliveredHoweverItWasBatched(Compression compression) throws IOException {
+        publish(compression, List.of(BRIEF));
+        publish(compression, List.of(BRIEF, OTHER, BRIEF));
+        publish(compression, List.of(OTHER, OTHER));
+        publish(compression, Collections.nCopies(400, BRIEF));
+        consume("", 1000).awaitOffsets(LongStream.range(0, end).boxed().toList());
+        fixture.passTime(Duration.ofSeconds(1));
+        publish(compression, List.of(BRIEF, BRIEF));
+        List<Long> alive = List.of(2L, 4L, 5L, 406L, 407L);
+
+        // The second time, the log has forgotten what the producer declared.
+        for (int start = 0; start < 2; start++) {
+            assertSubscriberGets("", alive);
+            consume("", 1).awaitOffsets(alive);
+            assertThat(fetchBatches(0)).isNotEmpty().isSubsetOf(alive);
+            assertThat(fetchBatches(6)).containsExactly(406L, 407L);
+            fixture.restart();
+        }
+    }
+
+    @Test
+    void scheduledMessagesThatJoinAsOneBatchExpire() {
+        for (int i = 0; i < 2; i++) {
+            RecordBatch batch = RecordBatch.of(List.of(Records.record("k", end++ + " ", BRIEF)));
+            fixture.broker()
+                    .batchPublisher()
+                    .publish("t", OptionalInt.of(0), batch, Optional.empty(), new Due.After(Duration.ofSeconds(1)))
+                    .join();
+        }
+        fixture.passTime(Duration.ofSeconds(1));
+        await().until(() -> fetchBatches(0).size() == 2);
+
+        fixture.passTime(Duration.ofSeconds(1));
+
+        assertThat(fetchBatches(0)).isEmpty();
+    }
+
+    /** Only a false declaration shows that the records were not read. */
+    @Test
+    void batchThatIsDeclaredWithoutATtlStaysUnread() {
+        RecordBatch batch = RecordBatch.of(List.of(Records.record("k", "0 ", BRIEF)));
+        batch.stamp(0, RecordBatch.of(List.of(Records.record("k", "0 ", OTHER))).leaderEpoch());
+        fixture.broker()
+                .batchPublisher()
+                .publish("t", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)
+                .join();
+        fixture.passTime(Duration.ofSeconds(1));
+
+        consume("", 100).awaitOffsets(List.of(0L));
+        assertThat(fetchBatches(0)).containsExactly(0L);
     }
 
     @Test

@@ -1,0 +1,94 @@
+package io.mq.core.queue;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/** The offsets that this node has found damaged on its disk, so that a damaged batch is not read again for each of its records. */
+final class DamagedRecords {
+    /** After this time a read tries the disk again, in case the file has been restored. */
+    static final Duration RETRY = Duration.ofSeconds(10);
+
+    /** A range that is forgotten is only found again. */
+    private static final int RANGES_MAX = 1000;
+
+    private final LongSupplier nanoClock;
+
+    /** Guarded by {@code this}. By their first places. */
+    private final NavigableMap<Place, Range> ranges =
+            new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+
+    /** Keeps healthy nodes off the lock. */
+    private volatile boolean isEmpty = true;
+
+    /**
+     * @param end the next offset that may be readable
+     * @param appendedAt no record of the range was appended later
+     */
+    record Range(Place first, long end, long appendedAt, BrokerException failure, long foundNanos) {}
+
+    DamagedRecords(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
+
+    /** Rethrows the failure of a read, unless the record's stored bytes are its cause. */
+    static void requireDamage(BrokerException failure) {
+        if (!(failure.getCause() instanceof CorruptFileException)) {
+            throw failure;
+        }
+    }
+
+    synchronized void add(Place place, long end, long appendedAt, BrokerException failure) {
+        Optional<Range> adjoining = find(place).or(() -> find(new Place(place.log(), place.offset() - 1)));
+        Place first = adjoining.map(Range::first).orElse(place);
+        long last = Math.max(end, adjoining.map(Range::end).orElse(end));
+        ranges.put(first, new Range(first, last, appendedAt, failure, nanoClock.getAsLong()));
+        isEmpty = false;
+        if (ranges.size() > RANGES_MAX) {
+            ranges.remove(Collections.min(ranges.values(), Comparator.comparingLong(Range::foundNanos)).first);
+        }
+    }
+
+    /** Forgets the range around a place that could be read after all. */
+    void remove(Place place) {
+        find(place).ifPresent(this::remove);
+    }
+
+    private synchronized void remove(Range range) {
+        ranges.remove(range.first);
+    }
+
+    Optional<Range> find(Place place) {
+        return isEmpty ? Optional.empty() : lookUp(place);
+    }
+
+    private synchronized Optional<Range> lookUp(Place place) {
+        return Optional.ofNullable(ranges.floorEntry(place))
+                .map(Map.Entry::getValue)
+                .filter(range -> range.first.log().equals(place.log()) && place.offset() < range.end);
+    }
+
+    /** Empty where the disk is to be tried again. */
+    Optional<Range> findRecent(Place place) {
+        return find(place).filter(range -> nanoClock.getAsLong() - range.foundNanos < RETRY.toNanos());
+    }
+
+    boolean isEmpty() {
+        return isEmpty;
+    }
+
+    synchronized List<Range> in(PartitionId log) {
+        return List.copyOf(
+                ranges.subMap(new Place(log, 0), new Place(log, Long.MAX_VALUE)).values());
+    }
+}

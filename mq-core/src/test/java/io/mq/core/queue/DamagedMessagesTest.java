@@ -1,0 +1,220 @@
+package io.mq.core.queue;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A flipped bit under a queue group or among scheduled messages. */
+class DamagedMessagesTest extends QueueFixture {
+    private static final Due IN_A_MINUTE = new Due.After(Duration.ofMinutes(1));
+
+    /** Flips a bit in the first segment of a log while the broker is stopped. Doing so twice restores it. */
+    private void flip(String topic, String log, ToIntFunction<String> position) throws IOException {
+        fixture.close();
+        Path segment;
+        try (Stream<Path> files = Files.walk(fixture.root())) {
+            segment = files.filter(file -> file.toString().matches(".*/%s-\\d+/%s/0+\\.log".formatted(topic, log)))
+                    .findAny()
+                    .orElseThrow();
+        }
+        byte[] content = Files.readAllBytes(segment);
+        content[position.applyAsInt(new String(content, StandardCharsets.ISO_8859_1))] ^= 1;
+        Files.write(segment, content);
+        fixture.start();
+    }
+
+    private void damage(String log, String text) throws IOException {
+        flip(TOPIC, log, content -> content.indexOf(text) + text.length());
+    }
+
+    private List<String> problems() {
+        return fixture.broker().groups().describe(GROUP).problems();
+    }
+
+    private List<ListedMessage> list(DeliveryState state) {
+        return queues().operations()
+                .list(TOPIC, GROUP, new Listing.Request(state, "", 0, ""))
+                .join()
+                .messages();
+    }
+
+    private int skip(long offset) {
+        return queues().operations()
+                .skip(TOPIC, GROUP, List.of(new MessagePlace(0, offset)))
+                .join();
+    }
+
+    /** @param shift from the payload to the flipped byte: in the payload, in the header's offset, in its length */
+    @ParameterizedTest
+    @ValueSource(ints = {1, -70, -85})
+    void soundMessagesFlowAndTheDamagedOneIsNamedAndCanBeSkipped(int shift) throws IOException {
+        IntStream.range(0, 10).forEach(i -> publish(record("<job " + i + ">")));
+        flip(TOPIC, "0", content -> content.indexOf("<job 5>") + shift);
+
+        List<Long> received = new ArrayList<>();
+        for (List<LeasedMessage> one = receive(1); !one.isEmpty(); one = receive(1)) {
+            received.add(one.get(0).message().offset());
+            settle(one, Action.ACK);
+        }
+
+        assertThat(received).containsExactly(0L, 1L, 2L, 3L, 4L, 6L, 7L, 8L, 9L);
+        assertThat(fixture.broker()
+                        .reader()
+                        .fetch(TOPIC, 0, 4, 1, 1, Duration.ZERO)
+                        .join()
+                        .messages())
+                .hasSize(1);
+        fixture.restart();
+        assertThat(problems()).singleElement().asString().contains("partition 0 of topic 'jobs'", "offset 5;");
+        assertThat(explain(5).text()).contains("damaged");
+        assertThat(list(DeliveryState.PARKED).get(0).message().record().headers())
+                .containsExactly(new Header("mq.damaged", "true"));
+        assertThat(skip(5)).isOne();
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void streamGoesOnPastABatchThatWasDamagedAfterTheQueueHadReadIt() throws IOException {
+        publish(record("first"));
+        publish(3, i -> record("<batch>"));
+        publish(record("last"));
+        settle(receive(1), Action.ACK);
+        damage("0", "<batch");
+        List<String> received = new CopyOnWriteArrayList<>();
+
+        queues().join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), OptionalInt.of(1), new Worker() {
+                    @Override
+                    public int room() {
+                        return 1;
+                    }
+
+                    @Override
+                    public void take(Parcel parcel) {
+                        var unused = parcel.open()
+                                .whenComplete((messages, failure) -> received.addAll(
+                                        failure == null ? texts(messages) : List.of(failure.toString())));
+                    }
+
+                    @Override
+                    public void end(BrokerException reason) {
+                        received.add(reason.toString());
+                    }
+                })
+                .join();
+
+        await().untilAsserted(() -> assertThat(received).containsExactly("last"));
+        awaitCount(DeliveryState.PARKED, 3);
+        assertThat(problems()).singleElement().asString().contains("offset 1 to 3;");
+    }
+
+    @Test
+    void restoredMessageIsDeliveredOnceItIsFreed() throws IOException {
+        publish(record("<job>"));
+        damage("0", "<job");
+        assertThat(receive(1)).isEmpty();
+        awaitCount(DeliveryState.PARKED, 1);
+
+        damage("0", "<job");
+        queues().operations()
+                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+
+        assertThat(texts(receive(1))).containsExactly("<job>");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void retentionWaitsOnlyForADamagedMessageThatAConsumerHasSetAside() throws IOException {
+        publish(record("<parked>"));
+        settle(receive(1), Action.PARK);
+        publish(record("<untouched>"));
+        publish(record("sound"));
+        damage("0", "<parked");
+        damage("0", "<untouched");
+        settle(receive(5), Action.PARK);
+        awaitCount(DeliveryState.PARKED, 3);
+
+        fixture.passTime(Duration.ofDays(8));
+
+        awaitCount(DeliveryState.PARKED, 2);
+        assertThat(problems()).singleElement().asString().contains("offset 0;");
+        assertThat(skip(0)).isOne();
+        await().until(() -> logStart(TOPIC) == 3);
+        assertThat(list(DeliveryState.PARKED))
+                .extracting(listed -> text(listed.message().record()))
+                .containsExactly("sound");
+    }
+
+    @Test
+    void damagedDeadLetterHidesNoOther() throws IOException {
+        publish(record("<dead>"), record("sound"));
+        settle(receive(1), Action.REJECT);
+        settle(receive(1), Action.REJECT);
+        flip(TOPIC + ".dlq", "0", content -> content.indexOf("<dead>"));
+
+        assertThat(list(DeliveryState.DEAD)).hasSize(2);
+        redrive(RedriveRequest.Action.START);
+
+        assertThat(texts(receive(5))).containsExactly("sound");
+        awaitCount(DeliveryState.PARKED, 1);
+        assertThat(problems()).singleElement().asString().contains("offset 0;");
+    }
+
+    @Test
+    void dueMessagesJoinPastADamagedOneWhichIsNamedAndCanBeCancelled() throws IOException {
+        assertThat(receive(1)).isEmpty();
+        publish(IN_A_MINUTE, List.of(record("before")));
+        String id =
+                publish(IN_A_MINUTE, List.of(record("<later>"))).scheduleId().orElseThrow();
+        publish(IN_A_MINUTE, List.of(record("after")));
+        damage("0.1", "<later");
+
+        fixture.passTime(Duration.ofMinutes(1));
+
+        await().untilAsserted(() -> assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly("before", "after"));
+        assertThat(problems()).singleElement().asString().contains(id);
+        assertThat(fixture.broker().status().health().problems()).anyMatch(problem -> problem.contains(id));
+        fixture.broker().publisher().cancel(TOPIC, id).join();
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void messagesWhoseDueTimesAreDamagedJoinLateAndHoldUpNoOthers() throws IOException {
+        List<Record> overOnePage = Collections.nCopies(1025, record("m"));
+        publish(new Due.After(Duration.ofSeconds(1)), overOnePage);
+        await().until(() -> queues().state()
+                .timetables()
+                .allMatch(timetable -> timetable.full(1).isEmpty()));
+        flip(TOPIC, "0.1", content -> content.length() - 1);
+
+        fixture.passTime(Duration.ofSeconds(1));
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 1);
+
+        fixture.passTime(Duration.ofMinutes(1));
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 1025);
+    }
+}
