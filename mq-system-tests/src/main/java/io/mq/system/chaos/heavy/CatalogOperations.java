@@ -8,6 +8,8 @@ import io.mq.proto.ListUsersRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.SeekRequest;
+import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import java.time.Duration;
 import java.util.HashSet;
@@ -31,6 +33,9 @@ final class CatalogOperations {
     private static final int GROUPS_MAX = 10_000;
     private static final int METADATA_CHARS_MAX = 4096;
     private static final int ROLE_CHARS_MAX = 200;
+
+    /** Of 18 characters each, within the 4,096 of a filter. */
+    private static final int FILTER_TERMS_MAX = 220;
 
     /** Below the 1,000 calls of a connection, since each takes a thread here. */
     private static final int STREAMS_MAX = 500;
@@ -106,6 +111,44 @@ final class CatalogOperations {
         return Promise.breachIf(
                 kept < metadataHashes.size(),
                 "group %s has %d of its %d commits".formatted(group, kept, metadataHashes.size()));
+    }
+
+    /** Each call gives one more group a state in every partition: the product of two limits, at little cost. */
+    static void wideGroups(Application app, Dice dice) {
+        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
+        int groups = dice.upTo(GROUPS_MAX);
+        boolean areQueues = dice.oneIn(2);
+        int filterTerms = dice.oneIn(2) ? 0 : dice.upTo(FILTER_TERMS_MAX);
+        app.begins("%d %s groups on %d partitions, with filters of %d terms"
+                .formatted(groups, areQueues ? "queue" : "log", topic.partitions(), filterTerms));
+        app.inParallel(THREADS, topic.partitions(), dice, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
+        app.inParallel(THREADS, groups, dice, (i, own) -> {
+            String group = app.group("-" + i);
+            if (filterTerms > 0) {
+                String filter = IntStream.range(0, filterTerms)
+                        .mapToObj(term -> "h%s IS NULL".formatted(own.letters(5)))
+                        .collect(Collectors.joining(" OR "));
+                Map<String, ?> settings = Map.of("filter", filter, "ackMode", areQueues ? "QUEUE" : "LOG");
+                app.send(api -> api.restAndDiscard("PUT", "groups/" + group, settings));
+            }
+            if (areQueues) {
+                QueueOperations.receive(topic, group, 1);
+            } else {
+                seekEverywhere(topic, group);
+            }
+        });
+        listAll(app);
+    }
+
+    private static void seekEverywhere(Topic topic, String group) {
+        SeekRequest seek = SeekRequest.newBuilder()
+                .setTopic(topic.name())
+                .setConsumerGroup(group)
+                .setTo(StartPosition.newBuilder().setLatest(true))
+                .build();
+        topic.owner().send(api -> api.grpc().seek(seek));
+        Map<Integer, Integer> lastPartition = Map.of(topic.partitions() - 1, "".hashCode());
+        topic.owner().expect(api -> findLostCommit(api, topic.name(), group, lastPartition));
     }
 
     /** Members of one group, lone subscribers and idempotent producers, which all come and go at once. */

@@ -23,6 +23,8 @@ final class MemoryShares {
     /** A sentence for each share that is over its limit; none for a version without these metrics. */
     static List<String> findExceeded(String metrics) {
         Map<String, Long> limits = byShare(LIMIT, metrics);
+        // The budget reserves half as much again for queues, in which paused partitions go on slowly.
+        limits.computeIfPresent("queue-state", (share, limit) -> limit + limit / 2);
         return byShare(USED, metrics).entrySet().stream()
                 .filter(used ->
                         used.getValue() - OVERSHOOT_BYTES_MAX > limits.getOrDefault(used.getKey(), Long.MAX_VALUE))

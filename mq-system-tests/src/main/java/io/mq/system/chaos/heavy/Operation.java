@@ -13,6 +13,7 @@ enum Operation {
     MANY_KEYS(QueueOperations::manyKeys),
     MANY_PARTITIONS(CatalogOperations::manyPartitions),
     MANY_GROUPS(CatalogOperations::manyGroups),
+    WIDE_GROUPS(CatalogOperations::wideGroups),
     MANY_STREAMS(CatalogOperations::manyStreams),
     MANY_ROLES(CatalogOperations::manyRoles),
     SCHEDULED(LifetimeOperations::scheduledMessages),

@@ -16,7 +16,7 @@ class MemorySharesTest {
                 mq_memory_used_bytes{share="queue-state"} 2.42221056E8
                 """;
         assertThat(MemoryShares.findExceeded(metrics))
-                .containsExactly("the share 'queue-state' uses 242221056 bytes of 41943040");
+                .containsExactly("the share 'queue-state' uses 242221056 bytes of 62914560");
     }
 
     @Test
