@@ -2,6 +2,9 @@ package io.mq.core.access;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.ModifiedUtf8;
+import io.mq.core.message.Packer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,7 +22,16 @@ import java.util.TreeMap;
 public record AccessEntry(Key key, Map<String, String> fields) {
 
     /** @param name unique among the entries of its type */
-    public record Key(Type type, String name) {}
+    public record Key(Type type, String name) {
+
+        /** The checkpoint's column for the name. */
+        private static final int NAME_CHARS_MAX = 250;
+
+        /** The journal would turn an unpaired surrogate into '?', and replicas would then change another entry. */
+        public boolean isStorable() {
+            return name.length() <= NAME_CHARS_MAX && Packer.asStored(name).equals(name);
+        }
+    }
 
     /** Numbers are stored, and never given again. */
     public enum Type {
@@ -62,9 +74,6 @@ public record AccessEntry(Key key, Map<String, String> fields) {
     /** A text's bytes are counted by two of them. */
     static final int TEXT_CHARS_MAX = 20_000;
 
-    /** The most that {@link DataOutputStream#writeUTF} takes. */
-    private static final int TEXT_BYTES_MAX = 65_535;
-
     /** Estimates of what an entry's objects take, and each role, limit or pattern in it. */
     private static final int ENTRY_HEAP_BYTES = 400;
 
@@ -95,17 +104,19 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         return bytes;
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} if a field does not fit the stored form */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the name or a field does not fit the stored form */
     public void requireStorable() {
+        if (!key.isStorable()) {
+            throw Bounds.invalid(
+                    "name", "must be well-formed text of at most %d characters".formatted(Key.NAME_CHARS_MAX));
+        }
         fields.forEach((name, text) -> {
-            int bytes = text.chars()
-                    .map(c -> c > 0x7FF ? 3 : c > 0x7F || c == 0 ? 2 : 1)
-                    .sum();
-            if (bytes > TEXT_BYTES_MAX) {
+            long bytes = ModifiedUtf8.sizeOf(text);
+            if (bytes > ModifiedUtf8.BYTES_MAX) {
                 throw BrokerException.of(
                         Reason.INVALID_FIELD,
                         "%s of this %s: found %d bytes, expected at most %d; use fewer or shorter names"
-                                .formatted(name, key.type(), bytes, TEXT_BYTES_MAX),
+                                .formatted(name, key.type(), bytes, ModifiedUtf8.BYTES_MAX),
                         Map.of("field", name));
             }
         });

@@ -46,6 +46,8 @@ public final class AccessEntries {
 
     /** @return whether it was there */
     public CompletableFuture<Boolean> delete(AccessEntry.Key key) {
-        return catalog.journal().submit(new DeleteAccessEntryCommand(key));
+        return key.isStorable()
+                ? catalog.journal().submit(new DeleteAccessEntryCommand(key))
+                : CompletableFuture.completedFuture(false);
     }
 }

@@ -9,6 +9,7 @@ import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -95,6 +96,12 @@ public final class Topics {
 
     /** The same with a partition for each of the topic's. No limit counts here: a dead letter must have somewhere to go. */
     CompletableFuture<Topic> mirror(Topic origin) {
+        if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
+            // A log group that became a queue group may read such a topic.
+            return CompletableFuture.failedFuture(Bounds.invalid(
+                    "topic",
+                    "has no room in its name for '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
+        }
         return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX)
                 .filter(present -> present.mirroring(origin).equals(present))
                 .map(CompletableFuture::completedFuture)

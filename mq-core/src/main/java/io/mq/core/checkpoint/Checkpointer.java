@@ -244,6 +244,11 @@ public final class Checkpointer {
         return isWanted;
     }
 
+    /** Changes with each complete checkpoint. */
+    public long completedNanos() {
+        return completedNanos;
+    }
+
     /** Time since the last checkpoint was complete. */
     public long ageNanos() {
         return nanoClock.getAsLong() - completedNanos;

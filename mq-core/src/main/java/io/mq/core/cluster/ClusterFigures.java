@@ -24,6 +24,8 @@ public record ClusterFigures(int presentNodes, List<Shard> shards, Optional<Inst
      * @param snapshotsFailed those that were not, and were begun
      * @param snapshotBytesReceived of both
      * @param snapshotBytesSent of checkpoints lent to other nodes since this node's start
+     * @param confirmedIndex up to where a majority was last seen to have applied the same as this replica
+     * @param mismatchIndex where this replica differs from another and no majority agrees with it; 0 if it does not
      */
     public record Shard(
             String name,
@@ -34,5 +36,7 @@ public record ClusterFigures(int presentNodes, List<Shard> shards, Optional<Inst
             long snapshotsReceived,
             long snapshotsFailed,
             long snapshotBytesReceived,
-            long snapshotBytesSent) {}
+            long snapshotBytesSent,
+            long confirmedIndex,
+            long mismatchIndex) {}
 }

@@ -35,6 +35,8 @@ public enum CommandType {
     RAISE_LEVEL(19, Levels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
     PUT_ACCESS_ENTRY(20, Levels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
     DELETE_ACCESS_ENTRY(21, Levels.SECURITY, DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read),
+    /** Of an entry that the checkpoint of 0.3.0 has no room for. */
+    PUT_LARGE_ACCESS_ENTRY(22, Levels.RELEASE_0_4, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
     /** Of a sealed batch. */
     SEALED_APPEND(30, Levels.SECURITY, AppendCommand.class, AppendCommand::read),
     ADD_TOPIC_KEY(31, Levels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),

@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -19,6 +20,10 @@ public record CommitOffsetCommand(
 
     /** @param offset what is committed now */
     public record Committed(long offset) {}
+
+    public CommitOffsetCommand {
+        metadata = metadata.isEmpty() ? metadata : Packer.asStored(metadata);
+    }
 
     public CommitOffsetCommand(String group, PartitionId partition, long offset, String metadata, Instant committedAt) {
         this(group, partition, offset, metadata, committedAt, OptionalLong.empty());

@@ -9,6 +9,9 @@ import java.util.Optional;
 /** Keeps a user, a token or a rule; answers whether it is new. */
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
 
+    /** The checkpoint of 0.3.0 holds 32,000 bytes; the rest is for a user's password hash, which may come apart. */
+    private static final int SMALL_BYTES_MAX = 31_700;
+
     /** What has to be there under the key, or the command is refused. Stored as a byte. */
     public enum Expected {
         ANYTHING,
@@ -19,7 +22,9 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     @Override
     public CommandType type() {
-        return CommandType.PUT_ACCESS_ENTRY;
+        return entry.fieldBytes().length > SMALL_BYTES_MAX
+                ? CommandType.PUT_LARGE_ACCESS_ENTRY
+                : CommandType.PUT_ACCESS_ENTRY;
     }
 
     @Override

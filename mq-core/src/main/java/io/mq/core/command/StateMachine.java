@@ -28,6 +28,9 @@ public interface StateMachine {
     /** Applies one command; {@code index} is one more than that of the command before. */
     <R> R apply(long index, Command<R> command);
 
+    /** Called after the commands of an entry of a Raft log, with the checksum that the entry carries. */
+    default void entryApplied(long index, int crc) {}
+
     /**
      * Hands what was applied since the last call to the file system and makes it visible to readers.
      *

@@ -143,6 +143,11 @@ final class JournalBlock {
         return (int) crc.getValue();
     }
 
+    /** The checksum in the header of the block that begins at the position of a little-endian buffer. */
+    static int crc(ByteBuffer block) {
+        return block.getInt(block.position() + CRC_AT);
+    }
+
     int kind() {
         return bytes.getInt(KIND_AT);
     }

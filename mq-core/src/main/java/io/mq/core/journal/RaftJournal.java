@@ -187,7 +187,7 @@ public final class RaftJournal extends QueuedJournal {
 
         @Override
         public void apply(LogPosition position, ByteBuffer entry) {
-            applyToState(position, entry.remaining(), () -> {
+            applyToState(position, entry, () -> {
                 JournalBlock block = JournalBlock.parse(copyOf(entry), 0);
                 if (block == null) {
                     throw new IllegalStateException(
@@ -219,7 +219,7 @@ public final class RaftJournal extends QueuedJournal {
         public void apply(LogPosition position, Proposal own) {
             List<Runnable> completions;
             try {
-                completions = applyToState(position, own.size(), () -> own.apply(stateMachine, position.index()));
+                completions = applyToState(position, own.entry(), () -> own.apply(stateMachine, position.index()));
             } catch (RuntimeException | Error e) {
                 own.doubt(e);
                 throw e;
@@ -233,7 +233,8 @@ public final class RaftJournal extends QueuedJournal {
             own.settle(() -> completions.forEach(Runnable::run));
         }
 
-        private List<Runnable> applyToState(LogPosition position, int bytes, Supplier<List<Runnable>> application) {
+        private List<Runnable> applyToState(
+                LogPosition position, ByteBuffer entry, Supplier<List<Runnable>> application) {
             synchronized (stateLock) {
                 requireHealthy();
                 if (position.index() <= applied.index()) {
@@ -242,8 +243,9 @@ public final class RaftJournal extends QueuedJournal {
                 }
                 try {
                     List<Runnable> completions = application.get();
+                    stateMachine.entryApplied(position.index(), JournalBlock.crc(entry));
                     applied = position;
-                    bytesWritten.addAndGet(bytes);
+                    bytesWritten.addAndGet(entry.remaining());
                     reveal();
                     return completions;
                 } catch (RuntimeException | Error e) {

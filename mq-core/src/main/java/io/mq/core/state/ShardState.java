@@ -6,6 +6,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.StateMachine;
+import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.LogStorage;
@@ -36,6 +37,7 @@ public final class ShardState implements StateMachine {
     private final GroupOffsets offsets;
     private final GroupRecords groups = new GroupRecords();
     private final FeatureLevel level = new FeatureLevel();
+    private final AppliedChecksum checksum = new AppliedChecksum(level);
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
     private final Backlogs backlogs;
@@ -64,6 +66,8 @@ public final class ShardState implements StateMachine {
                 timetables,
                 producers,
                 logs,
+                // Before the level, in whose table it is kept.
+                checksum,
                 level,
                 access,
                 keys,
@@ -169,6 +173,10 @@ public final class ShardState implements StateMachine {
         return level;
     }
 
+    public AppliedChecksum checksum() {
+        return checksum;
+    }
+
     public AccessState access() {
         return access;
     }
@@ -195,10 +203,20 @@ public final class ShardState implements StateMachine {
     @Override
     public <R> R apply(long index, Command<R> command) {
         try {
-            return rules.apply(command);
+            R answer = rules.apply(command);
+            checksum.answered(answer);
+            return answer;
+        } catch (BrokerException refusal) {
+            checksum.refused();
+            throw refusal;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public void entryApplied(long index, int crc) {
+        checksum.entryApplied(index, crc);
     }
 
     @Override

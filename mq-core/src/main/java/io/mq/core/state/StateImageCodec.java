@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public final class StateImageCodec {
 
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
 
     /** The oldest that is written. */
     private static final int VERSION_MIN = 2;
@@ -24,7 +24,7 @@ public final class StateImageCodec {
     public static void encode(StateImage image, DataOutput out) throws IOException {
         int version = VERSION_MIN;
         for (StateTable<?, ?> table : image.tables().keySet()) {
-            version = Math.max(version, table.since());
+            version = Math.max(version, versionFor(image, table));
         }
         out.writeInt(version);
         out.writeLong(image.applied().term());
@@ -32,16 +32,21 @@ public final class StateImageCodec {
         out.writeInt(image.nextTopicId());
         for (StateTable<?, ?> table : StateTables.ALL) {
             if (table.since() <= version) {
-                encode(image, table, out);
+                encode(image, table, out, version);
             }
         }
     }
 
-    private static <K, V> void encode(StateImage image, StateTable<K, V> table, DataOutput out) throws IOException {
+    private static <K, V> int versionFor(StateImage image, StateTable<K, V> table) {
+        return image.rows(table).values().stream().mapToInt(table::versionFor).reduce(table.since(), Math::max);
+    }
+
+    private static <K, V> void encode(StateImage image, StateTable<K, V> table, DataOutput out, int version)
+            throws IOException {
         Map<K, V> rows = image.rows(table);
         out.writeInt(rows.size());
         for (Map.Entry<K, V> row : rows.entrySet()) {
-            table.write(out, row.getKey(), row.getValue());
+            table.write(out, row.getKey(), row.getValue(), version);
         }
     }
 

@@ -28,7 +28,17 @@ public abstract class StateTable<K, V> {
         return since;
     }
 
+    /** The first version that has room for a value. */
+    int versionFor(V value) {
+        return since;
+    }
+
     abstract void write(DataOutput out, K key, V value) throws IOException;
+
+    /** For a table whose rows have another layout in a later version. */
+    void write(DataOutput out, K key, V value, int version) throws IOException {
+        write(out, key, value);
+    }
 
     /** @param version of the {@link StateImageCodec} that has written the row */
     abstract Map.Entry<K, V> read(DataInput in, int version) throws IOException;

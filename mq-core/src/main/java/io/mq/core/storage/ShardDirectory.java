@@ -61,6 +61,11 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return new Watermark(disk, own(), ".last-start");
     }
 
+    /** The index at which this replica was found to differ from the majority. */
+    public Watermark diverged() {
+        return new Watermark(disk, own(), ".diverged");
+    }
+
     /** Where the directories of all topics are. */
     public Path topics() {
         return own().resolve("topics");

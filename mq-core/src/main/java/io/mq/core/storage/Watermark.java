@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A number that only grows, kept beside a shard's segments. It shows how far another part of the data directory had come,
- * so that a start notices when that part is missing or was replaced by an older copy.
+ * A number that only grows, kept beside a shard's segments and apart from its checkpoint and journal. It tells a start what
+ * those cannot, such as that one of them was replaced by an older copy.
  *
  * <p>The number is the name of an empty file. It is advanced after the fact and never forced: a watermark that is too low
  * or missing only checks less, and never prevents a start.
@@ -40,6 +40,13 @@ public final class Watermark {
         return disk.list(directory).stream()
                 .filter(file -> file.getFileName().toString().matches("0\\d{19}" + Pattern.quote(suffix)))
                 .max(Comparator.naturalOrder());
+    }
+
+    public void clear() throws IOException {
+        Optional<Path> present = find();
+        if (present.isPresent()) {
+            disk.delete(present.get());
+        }
     }
 
     /** Call it once what the number stands for is durable. One thread at a time. */

@@ -7,7 +7,9 @@ import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.checkpoint.IncomingSnapshot;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.SnapshotTransfer;
+import io.mq.core.command.Levels;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
@@ -200,6 +202,11 @@ class ReplicatedShardTest {
             Workload workload = new Workload(random.nextLong());
             Replica leader = replicas.get(0);
             leader.member.lead();
+            leader.fixture
+                    .data()
+                    .journal()
+                    .submit(new RaiseLevelCommand(Levels.NEWEST))
+                    .join();
             for (int step = 1; step <= STEPS; step++) {
                 workload.run(leader.fixture, step * RECORDS_EACH_STEP);
                 boolean isInDoubt = random.nextInt(3) == 0;
@@ -232,6 +239,15 @@ class ReplicatedShardTest {
             Map<Path, ByteBuffer> segments = replicas.get(0).segments();
             assertThat(segments).isNotEmpty();
             for (Replica replica : replicas) {
+                assertThat(replica.fixture.data().state().checksum().samples().lastEntry())
+                        .as("checksum of replica %d", replicas.indexOf(replica))
+                        .isNotNull()
+                        .isEqualTo(leader.fixture
+                                .data()
+                                .state()
+                                .checksum()
+                                .samples()
+                                .lastEntry());
                 assertThat(differences(segments, replica.segments()))
                         .as("segments of replica %d that differ from the first one's", replicas.indexOf(replica))
                         .isEmpty();

@@ -79,7 +79,7 @@ public final class ShardDataFixture implements AutoCloseable {
         return new Keyring(List.of(), new Random());
     }
 
-    private static ShardDataFixture open(
+    public static ShardDataFixture open(
             Disk disk, int shard, CheckpointStore store, JournalConfig journal, int openFilesMax, Keyring keyring) {
         DataDirectory directory = DataDirectory.open(disk, ROOT, () -> "n1", NOW);
         ShardData.Platform platform = platform(disk, keyring);

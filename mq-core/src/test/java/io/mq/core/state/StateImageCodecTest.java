@@ -120,10 +120,10 @@ class StateImageCodecTest {
     @Test
     void newerVersionIsRefused() throws IOException {
         byte[] bytes = encoded(StateImage.EMPTY);
-        bytes[3] = 8;
+        bytes[3] = 9;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessage("the state has version 8, this mq reads versions up to 7; update this node");
+                .withMessage("the state has version 9, this mq reads versions up to 8; update this node");
     }
 
     /** A node that knows no newer one may be the one that takes it. */

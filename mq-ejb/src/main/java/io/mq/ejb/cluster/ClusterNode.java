@@ -209,13 +209,21 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                         directory.shard(shard),
                         data,
                         config.snapshotBytesPerSecond(),
-                        System::nanoTime));
+                        System::nanoTime),
+                ChecksumWatch.open(
+                        replica.shard(),
+                        data,
+                        () -> peers,
+                        directory.shard(shard).diverged()));
     }
 
     @Override
     public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
         status = serving;
         report = reporting;
+        serving.addProblemsOf(() -> seats.stream()
+                .flatMap(seat -> seat.checksums().dispute().stream())
+                .toList());
     }
 
     private Peers connect() {

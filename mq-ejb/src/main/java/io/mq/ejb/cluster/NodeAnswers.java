@@ -59,6 +59,9 @@ final class NodeAnswers {
             return node.state().encoded();
         } else if (request instanceof NodeRequest.AskReport) {
             return node.report().encoded();
+        } else if (request instanceof NodeRequest.AskChecksums ask) {
+            return ChecksumWatch.encode(
+                    seat(ask.shard()).data().state().checksum().samples());
         } else if (request instanceof NodeRequest.OpenSnapshot open) {
             return seat(open.shard()).lender().lend().encoded();
         } else if (request instanceof NodeRequest.ReadSnapshot read) {

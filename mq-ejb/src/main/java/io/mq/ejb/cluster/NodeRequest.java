@@ -164,6 +164,15 @@ sealed interface NodeRequest {
         }
     }
 
+    /** For the checksums of what a replica has applied, from feature level 8 on. Answered as {@link ChecksumWatch} does. */
+    record AskChecksums(String shard) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(14);
+            out.writeUTF(shard);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -188,6 +197,7 @@ sealed interface NodeRequest {
             case 11 -> ChangeVoters.read(in);
             case 12 -> new RaiseLevel(in.readUTF(), in.readInt());
             case 13 -> new AskReport();
+            case 14 -> new AskChecksums(in.readUTF());
             default ->
                 throw new IOException("requests of kind %d are not known here; update this node".formatted(kind));
         };

@@ -1,6 +1,7 @@
 package io.mq.ejb.cluster;
 
 import io.mq.core.cluster.ClusterDescription.Delivery;
+import io.mq.core.message.ModifiedUtf8;
 import io.mq.ejb.ratis.ShardStatus;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -36,7 +37,7 @@ record NodeState(
             out.writeLong(usableDiskBytes);
             out.writeInt(problems.size());
             for (String problem : problems) {
-                out.writeUTF(problem);
+                out.writeUTF(problem.substring(0, Math.min(problem.length(), ModifiedUtf8.SAFE_CHARS_MAX)));
             }
             out.writeInt(shards.size());
             for (Map.Entry<String, ShardStatus> shard : shards.entrySet()) {

@@ -14,6 +14,7 @@ import io.mq.ejb.ratis.ShardReplica;
  * @param data what this node's replica drives
  * @param lender lends its checkpoints to others
  * @param fetcher fetches theirs
+ * @param checksums compares what it has applied with what they have
  */
 record ShardSeat(
         ShardReplica replica,
@@ -21,7 +22,8 @@ record ShardSeat(
         KnownLeadership leadership,
         ShardData data,
         SnapshotLender lender,
-        SnapshotFetcher fetcher) {
+        SnapshotFetcher fetcher,
+        ChecksumWatch checksums) {
 
     String shard() {
         return replica.shard();

@@ -71,6 +71,8 @@ final class ShardUpkeep {
     /** Why this replica must not lead or be made a voter; empty where it may. */
     private Optional<String> whyUnfit = Optional.empty();
 
+    private boolean isStalled;
+
     private volatile String problem = "";
     private volatile long term = -1;
     private volatile Role role = Role.ABSENT;
@@ -114,7 +116,7 @@ final class ShardUpkeep {
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
         // Closing the log would wait for a stalled replica to apply what is committed.
-        if (whyUnfit.isEmpty()) {
+        if (!isStalled) {
             reopenWhereDue();
         }
         if (!seat.replica().isOpen()) {
@@ -126,10 +128,15 @@ final class ShardUpkeep {
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
             askToJoin(self, members);
         }
-        whyUnfit = whyStalled();
+        seat.checksums().step(self, members, status.replicas());
+        Optional<String> whyStalled = whyStalled();
+        isStalled = whyStalled.isPresent();
+        whyUnfit = whyStalled.or(seat.checksums()::whyDiverged);
         refresh(self, members, status);
-        if (whyUnfit.isPresent()) {
+        if (isStalled) {
             stepDown(self, status);
+        } else if (isBarredLeader(status)) {
+            handOver(members, status);
         }
         return Optional.of(status);
     }
@@ -156,6 +163,23 @@ final class ShardUpkeep {
         if (status.roleOf(self.peerId()) == Role.LEADER && status.voters().size() > 1) {
             // Whatever comes of it, the next step looks again.
             var unused = seat.membership().stepDown();
+        }
+    }
+
+    /** A diverged replica may still win an election. It serves no client then, unless no other replica votes. */
+    private boolean isBarredLeader(ShardStatus status) {
+        return status.isLeading()
+                && status.voters().size() > 1
+                && seat.checksums().whyDiverged().isPresent();
+    }
+
+    /** If it only stepped down, it might have the longest log and be the only one who can win the next election. */
+    private void handOver(List<NodeInfo> members, ShardStatus status) throws IOException {
+        Optional<String> next = status.nearest(
+                members.stream().filter(NodeInfo::mayLead).map(NodeInfo::peerId).toList());
+        if (next.isPresent()) {
+            // Whatever comes of it, the next step looks again.
+            var unused = seat.membership().transfer(next.get());
         }
     }
 
@@ -211,7 +235,8 @@ final class ShardUpkeep {
         }
         term = status.term();
         role = status.roleOf(self.peerId());
-        if (seat.leadership().update(status.isLeading(), leader)) {
+        boolean isBarred = isBarredLeader(status);
+        if (seat.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
             LOG.log(
                     Level.INFO,
                     "Shard {0}, term {1}: {2} leads",
@@ -284,6 +309,8 @@ final class ShardUpkeep {
                 seat.fetcher().taken(),
                 seat.fetcher().failed(),
                 seat.fetcher().bytesReceived(),
-                seat.lender().bytesSent());
+                seat.lender().bytesSent(),
+                seat.checksums().confirmedIndex(),
+                seat.checksums().mismatchIndex());
     }
 }

@@ -12,8 +12,16 @@ final class AccessTable extends CheckpointTable<Key, AccessEntry> {
 
     private static final int SINCE = 7;
 
+    /** What the column of the fields holds before {@link Schema#WIDE_COLUMNS}. */
+    private static final int NARROW_BYTES_MAX = 32_000;
+
     AccessTable() {
         super(AccessState.ENTRIES, SINCE, "access_entry", List.of("fields"), List.of("entry_type", "name"));
+    }
+
+    @Override
+    int schemaFor(AccessEntry entry) {
+        return entry.fieldBytes().length > NARROW_BYTES_MAX ? Schema.WIDE_COLUMNS : SINCE;
     }
 
     @Override

@@ -67,6 +67,24 @@ abstract class CheckpointTable<K, V> {
     /** Reads a row: its value's columns, then its key's. */
     abstract Map.Entry<K, V> read(Columns columns) throws SQLException;
 
+    /** The first schema whose columns have room for a value. */
+    int schemaFor(V value) {
+        return since;
+    }
+
+    /** The first schema that can hold this table's part of a change; 0 if it has none. */
+    final int schemaForRows(StateDelta delta) {
+        return schemaForAll(delta.of(table).put().values());
+    }
+
+    final int schemaForRows(StateImage image) {
+        return schemaForAll(image.rows(table).values());
+    }
+
+    private int schemaForAll(Collection<V> values) {
+        return values.stream().mapToInt(this::schemaFor).max().orElse(0);
+    }
+
     final StateTable<K, V> table() {
         return table;
     }

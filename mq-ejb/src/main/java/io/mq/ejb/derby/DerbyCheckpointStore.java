@@ -25,8 +25,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 
 /** Keeps the checkpoint in an embedded Derby database: one checkpoint, one transaction. */
 public final class DerbyCheckpointStore implements CheckpointStore {
@@ -152,8 +152,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     public void save(StateDelta delta) throws IOException {
         try {
             database().transact(connection -> {
-                for (CheckpointTable<?, ?> table :
-                        tables(connection, delta.tables().keySet())) {
+                for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(delta))) {
                     table.save(connection, delta);
                 }
                 savePosition(connection, delta.applied(), delta.nextTopicId());
@@ -168,13 +167,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
      * The tables that the database has. It gets a newer schema only when there is something for it to hold: until then, a
      * version of mq that does not know it can open the database.
      */
-    private static List<CheckpointTable<?, ?>> tables(Connection connection, Set<StateTable<?, ?>> needed)
-            throws SQLException, IOException {
-        int newest = TABLES.stream()
-                .filter(table -> needed.contains(table.table()))
-                .mapToInt(CheckpointTable::since)
-                .max()
-                .orElse(Schema.OLDEST);
+    private static List<CheckpointTable<?, ?>> tables(
+            Connection connection, ToIntFunction<CheckpointTable<?, ?>> needed) throws SQLException, IOException {
+        int newest = TABLES.stream().mapToInt(needed).reduce(Schema.OLDEST, Math::max);
         int schema = Schema.upgrade(connection, newest);
         return TABLES.stream().filter(table -> table.since() <= schema).toList();
     }
@@ -191,8 +186,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     public void replace(StateImage image) throws IOException {
         try {
             database().transact(connection -> {
-                for (CheckpointTable<?, ?> table :
-                        tables(connection, image.tables().keySet())) {
+                for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(image))) {
                     table.replace(connection, image);
                 }
                 savePosition(connection, image.applied(), image.nextTopicId());

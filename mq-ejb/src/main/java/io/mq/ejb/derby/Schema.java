@@ -17,7 +17,10 @@ import java.sql.Statement;
 final class Schema {
 
     /** The newest script. */
-    static final int VERSION = 11;
+    static final int VERSION = 12;
+
+    /** Widens the columns of access entries and of topics' names. */
+    static final int WIDE_COLUMNS = 12;
 
     /** What every database has at least. */
     static final int OLDEST = 5;

@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.Catalog;
@@ -28,6 +29,11 @@ final class TopicTable extends CheckpointTable<Integer, Topic> {
                         "created_at_ms",
                         "shards"),
                 List.of("topic_id"));
+    }
+
+    @Override
+    int schemaFor(Topic topic) {
+        return topic.name().length() > Names.CHARS_MAX ? Schema.WIDE_COLUMNS : Schema.OLDEST;
     }
 
     @Override

@@ -30,6 +30,16 @@ final class ClusterSnapshots {
         all.add(roles(shards));
         all.add(gauge("mq_shard_term", "The term of this node's replica.", shards, Shard::term));
         all.add(lags(shards));
+        all.add(gauge(
+                "mq_shard_checksum_confirmed_index",
+                "Up to where a majority has applied the same as this replica.",
+                shards,
+                Shard::confirmedIndex));
+        all.add(gauge(
+                "mq_shard_checksum_mismatch_index",
+                "Where this replica differs from another and no majority agrees with it; 0 if it does not.",
+                shards,
+                Shard::mismatchIndex));
         all.add(counter("mq_shard_elections", "Terms that have begun.", shards, Shard::elections));
         all.add(counter(
                 "mq_shard_snapshots_received",

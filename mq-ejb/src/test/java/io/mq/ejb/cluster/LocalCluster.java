@@ -42,6 +42,7 @@ final class LocalCluster implements Closeable {
 
     record Node(ClusterNode seat, Broker broker, BrokerMetrics metrics) {}
 
+    private final Map<String, String> moreSettings = new TreeMap<>();
     private final int shards;
 
     private LocalCluster(int shards) {
@@ -59,6 +60,11 @@ final class LocalCluster implements Closeable {
             cluster.addresses.put(nodeId, new HostAndPort("127.0.0.1", LoopbackPorts.free()));
         }
         return cluster;
+    }
+
+    /** For the nodes that start from now on. */
+    void set(String key, String value) {
+        moreSettings.put(key, value);
     }
 
     void start(String nodeId, Path data) {
@@ -106,25 +112,26 @@ final class LocalCluster implements Closeable {
                 real.newNodeId(),
                 real.listener(),
                 real.leadership());
-        Broker broker = Broker.open(config(data), platform, DerbyCheckpointStore::open, seat);
+        Broker broker = Broker.open(config(data, moreSettings), platform, DerbyCheckpointStore::open, seat);
         metrics.addStatusOf(broker);
         running.put(nodeId, new Node(seat, broker, metrics));
     }
 
-    private static BrokerConfig config(Path data) {
-        Map<String, String> settings = Map.of(
+    private static BrokerConfig config(Path data, Map<String, String> more) {
+        Map<String, String> settings = new TreeMap<>(Map.of(
                 "mq.data-dir", data.toString(),
                 "mq.journal.file-bytes", "2MiB",
                 "mq.limits.message-bytes-max", "512KiB",
                 "mq.storage.free-bytes-min", "1",
-                "mq.storage.scrub-interval", "1s");
+                "mq.storage.scrub-interval", "1s"));
+        settings.putAll(more);
         return BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))));
     }
 
     /** Has a node that belongs to no cluster store messages, and stops it. */
     static void storeAlone(Path data, List<String> payloads) throws IOException {
-        try (Broker broker =
-                Broker.open(config(data), BrokerPlatform.real(new BrokerMetrics()), DerbyCheckpointStore::open)) {
+        try (Broker broker = Broker.open(
+                config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), DerbyCheckpointStore::open)) {
             payloads.forEach(payload -> publish(broker, payload));
         }
     }

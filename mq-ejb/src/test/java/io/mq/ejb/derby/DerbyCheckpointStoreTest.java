@@ -3,18 +3,23 @@ package io.mq.ejb.derby;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.User;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.CheckpointStoreContract;
 import io.mq.core.checkpoint.Deltas;
+import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.AccessState;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.ProducerState;
 import io.mq.core.state.ProducerStates;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
+import io.mq.core.state.TableDelta;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,9 +28,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.derby.jdbc.EmbeddedDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +107,32 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         try (CheckpointStore store = open(directory)) {
             assertThat(store.load().rows(Catalog.TOPICS).values()).containsExactly(altered);
             assertThat(store.load().rows(ProducerStates.PRODUCERS).values()).containsExactly(producer);
+        }
+    }
+
+    /** 0.3.0 journaled such a user and could not save it. It opens no database with a schema above 11. */
+    @Test
+    void columnsAreWidenedOnlyForAnEntryThatNeedsItAndKeepWhatTheyHold() throws IOException, SQLException {
+        Path directory = temporary.resolve("derby");
+        AccessEntry small = new User("bob", Optional.of("hash"), Set.of("r".repeat(31_000)), "").toEntry();
+        AccessEntry large = new User("ada", Optional.empty(), Set.of("r".repeat(33_300)), "").toEntry();
+
+        assertThat(schemaAfterSaving(directory, small)).isLessThan(Schema.WIDE_COLUMNS);
+        assertThat(schemaAfterSaving(directory, large)).isEqualTo(Schema.WIDE_COLUMNS);
+
+        try (CheckpointStore store = open(directory)) {
+            assertThat(store.load().rows(AccessState.ENTRIES).values()).containsExactlyInAnyOrder(small, large);
+        }
+    }
+
+    private int schemaAfterSaving(Path directory, AccessEntry entry) throws IOException, SQLException {
+        try (CheckpointStore store = open(directory)) {
+            store.save(new StateDelta.Builder()
+                    .add(AccessState.ENTRIES, new TableDelta<>(Set.of(), Map.of(entry.key(), entry)))
+                    .at(LogPosition.of(1)));
+        }
+        try (DerbyDatabase database = DerbyDatabase.open(directory.resolve(DerbyCheckpointStore.DATABASE))) {
+            return database.transact(Schema::version);
         }
     }
 

@@ -1,0 +1,100 @@
+package io.mq.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.User;
+import io.mq.core.command.Levels;
+import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.StateImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a later stage could not hold unchanged is refused before it is journaled. */
+class StorableCommandsTest {
+
+    @TempDir
+    private Path root;
+
+    private BrokerFixture fixture;
+
+    @BeforeEach
+    void start() throws IOException {
+        fixture = new BrokerFixture(root);
+        fixture.start();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        fixture.close();
+    }
+
+    private static AccessEntry user(String name, int roles) {
+        Set<String> names = IntStream.range(0, roles)
+                .mapToObj(i -> new UUID(0, i).toString())
+                .collect(Collectors.toSet());
+        return new User(name, Optional.empty(), names, "").toEntry();
+    }
+
+    private CompletableFuture<Boolean> put(AccessEntry entry) {
+        return fixture.broker().accessEntries().put(entry, Expected.ANYTHING);
+    }
+
+    @Test
+    void rolesBeyondWhatCanBeStoredAreRefusedWithTheLimit() {
+        assertThat(put(user("ada", 1771)).join()).isTrue();
+
+        assertThatThrownBy(() -> put(user("bob", 1772)))
+                .isInstanceOf(BrokerException.class)
+                .hasMessageContainingAll("roles", "at most 65535");
+    }
+
+    @Test
+    void entryThatOlderNodesCannotSaveNeedsTheirUpgrade() {
+        assertThat(new PutAccessEntryCommand(user("ada", 850), Expected.ANYTHING)
+                        .type()
+                        .level())
+                .isLessThan(Levels.RELEASE_0_4);
+        assertThat(new PutAccessEntryCommand(user("ada", 900), Expected.ANYTHING)
+                        .type()
+                        .level())
+                .isEqualTo(Levels.RELEASE_0_4);
+    }
+
+    @Test
+    void nameThatTheJournalWouldChangeDeletesNobodyElseInAReplay() throws IOException {
+        StateImage before = fixture.store().load();
+        put(user("who?", 1)).join();
+        fixture.broker().accessEntries().delete(user("who\uD800", 1).key()).join();
+
+        fixture.close();
+        fixture.replace(before);
+        fixture.start();
+
+        assertThat(fixture.broker().accessEntries().policy().user("who?")).isPresent();
+    }
+
+    @Test
+    void deadLetterTopicWhoseNameWouldBeTooLongIsRefused() {
+        Topics topics = fixture.broker().topics();
+        Topic topic =
+                topics.create("t".repeat(246), 1, TopicConfig.DEFAULTS).join().topic();
+
+        assertThatThrownBy(() -> topics.mirror(topic).join()).hasMessageContaining("no room in its name");
+    }
+}

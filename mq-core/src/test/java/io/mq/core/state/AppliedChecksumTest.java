@@ -1,0 +1,105 @@
+package io.mq.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.Seeds;
+import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.Levels;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class AppliedChecksumTest {
+
+    private static final int COMMANDS = 400;
+
+    private static void applyEntry(StateFixture replica, Command<?> command, int crc) {
+        replica.answer(command);
+        replica.state().entryApplied(replica.position().index(), crc);
+    }
+
+    private static StateFixture replica() throws IOException {
+        StateFixture replica = StateFixture.create();
+        applyEntry(replica, new RaiseLevelCommand(Levels.RELEASE_0_4), 0);
+        return replica;
+    }
+
+    private static Map.Entry<Long, Long> latest(StateFixture replica) {
+        return replica.state().checksum().samples().lastEntry();
+    }
+
+    @Test
+    void restartsFromCheckpointsChangeNoChecksum() {
+        Seeds.forEach(20, random -> {
+            long seed = random.nextLong();
+            StateFixture steady = replica();
+            CommandMix.of(seed, COMMANDS).forEach(command -> applyEntry(steady, command, 1));
+
+            StateFixture restarted = replica();
+            InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+            for (Command<?> command : CommandMix.of(seed, COMMANDS)) {
+                applyEntry(restarted, StateFixture.journaled(command), 1);
+                if (random.nextInt(20) == 0) {
+                    restarted.checkpoint(store);
+                    restarted = StateFixture.restore(
+                            restarted.disk().afterPowerCut(Survival.NOTHING, random), store.load());
+                }
+            }
+
+            assertThat(latest(restarted)).isNotNull().isEqualTo(latest(steady));
+        });
+    }
+
+    @Test
+    void anotherEntryChangesAllLaterChecksums() throws IOException {
+        StateFixture one = replica();
+        StateFixture other = replica();
+        applyEntry(one, new BarrierCommand(), 1);
+        applyEntry(other, new BarrierCommand(), 2);
+
+        for (int i = 0; i < 200; i++) {
+            applyEntry(one, new BarrierCommand(), i);
+            applyEntry(other, new BarrierCommand(), i);
+        }
+
+        assertThat(one.state().checksum().samples())
+                .containsOnlyKeys(64L, 128L, 192L, 202L)
+                .allSatisfy((index, checksum) -> assertThat(
+                                other.state().checksum().samples().get(index))
+                        .isNotNull()
+                        .isNotEqualTo(checksum));
+    }
+
+    @Test
+    void anotherAnswerToTheSameEntryChangesTheChecksum() throws IOException {
+        StateFixture one = replica();
+        StateFixture other = replica();
+        applyEntry(one, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, StateFixture.NOW), 1);
+        applyEntry(other, new CreateTopicCommand("t", 2, TopicConfig.DEFAULTS, 4096, StateFixture.NOW), 1);
+
+        applyEntry(one, ShardDataFixture.append(new PartitionId(1, 1), "m"), 2);
+        applyEntry(other, ShardDataFixture.append(new PartitionId(1, 1), "m"), 2);
+
+        assertThat(latest(one)).isNotEqualTo(latest(other));
+    }
+
+    @Test
+    void nothingIsKeptOrComparedWhileOlderNodesMayTakePart() throws IOException {
+        StateFixture replica = StateFixture.create();
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+
+        applyEntry(replica, new RaiseLevelCommand(Levels.PAYLOADS), 1);
+        replica.checkpoint(store);
+
+        assertThat(replica.state().checksum().samples()).isEmpty();
+        assertThat(store.load().rows(FeatureLevel.NUMBERS)).containsOnlyKeys("feature_level");
+    }
+}

@@ -1,0 +1,203 @@
+package io.mq.ejb.cluster;
+
+import io.mq.core.broker.ShardData;
+import io.mq.core.storage.Watermark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Compares this node's replica of a shard with the others after each of its checkpoints. Each replica judges only itself,
+ * and remembers a divergence across restarts until a majority agrees with it again, as after a snapshot.
+ *
+ * <p>Confined to one thread, which it never keeps waiting for another node; any thread may read the results.
+ */
+final class ChecksumWatch {
+
+    private static final Logger LOG = System.getLogger(ChecksumWatch.class.getName());
+
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The replica that would decide a dispute may only be an entry behind, so it is asked again at the next steps. */
+    private static final int DISPUTE_RETRIES = 12;
+
+    private static final String DIVERGED =
+            "the replica of shard %s has diverged: at index %d, the checksum of what it has applied differs from the majority's, so it does not lead; stop this node, move its data directory aside and start it again, and it fetches everything from the others";
+
+    private static final String DISPUTED =
+            "the replicas of shard %s differ: at index %d, the checksum of what this node has applied differs from that of %s, and no majority tells which is right; start the nodes that are missing, or add one, and keep all data directories";
+
+    private final String shard;
+    private final ShardData data;
+    private final Supplier<Peers> peers;
+    private final Watermark divergence;
+
+    /** By node; empty while no comparison is under way. */
+    private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
+
+    private NavigableMap<Long, Long> own = new TreeMap<>();
+    private long comparedCheckpoint;
+    private int retries;
+    private Set<String> reported = Set.of();
+
+    /** 0 unless this replica has diverged. */
+    private volatile long divergedIndex;
+
+    private volatile long disputedIndex;
+    private volatile long confirmedIndex;
+    private volatile Optional<String> dispute = Optional.empty();
+
+    private ChecksumWatch(String shard, ShardData data, Supplier<Peers> peers, Watermark divergence) {
+        this.shard = shard;
+        this.data = data;
+        this.peers = peers;
+        this.divergence = divergence;
+    }
+
+    /** Begins with what was found before the last restart. */
+    static ChecksumWatch open(String shard, ShardData data, Supplier<Peers> peers, Watermark divergence) {
+        ChecksumWatch watch = new ChecksumWatch(shard, data, peers, divergence);
+        try {
+            watch.divergedIndex = divergence.read();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return watch;
+    }
+
+    /** The answer to {@link NodeRequest.AskChecksums}. */
+    static byte[] encode(NavigableMap<Long, Long> samples) {
+        ByteBuffer bytes = ByteBuffer.allocate(samples.size() * 2 * Long.BYTES);
+        samples.forEach((index, checksum) -> bytes.putLong(index).putLong(checksum));
+        return bytes.array();
+    }
+
+    private static NavigableMap<Long, Long> decode(byte[] answer) {
+        NavigableMap<Long, Long> samples = new TreeMap<>();
+        for (ByteBuffer bytes = ByteBuffer.wrap(answer); bytes.remaining() >= 2 * Long.BYTES; ) {
+            samples.put(bytes.getLong(), bytes.getLong());
+        }
+        return samples;
+    }
+
+    /** @param members the nodes of this cluster that are there */
+    void step(NodeInfo self, List<NodeInfo> members, Set<String> replicas) throws IOException {
+        if (replicas.size() == 1) {
+            dispute = Optional.empty();
+        }
+        long checkpoint = data.checkpointer().completedNanos();
+        boolean isDue = checkpoint != comparedCheckpoint || retries > 0;
+        if (answers.isEmpty() && isDue && replicas.contains(self.peerId())) {
+            ask(members.stream()
+                    .filter(node ->
+                            replicas.contains(node.peerId()) && !node.peerId().equals(self.peerId()))
+                    .toList());
+            // After a start, the others may not be in view yet.
+            comparedCheckpoint = answers.isEmpty() ? comparedCheckpoint : checkpoint;
+        }
+        if (!answers.isEmpty() && answers.values().stream().allMatch(CompletableFuture::isDone)) {
+            Map<String, NavigableMap<Long, Long>> others = new HashMap<>();
+            answers.forEach((node, answer) -> {
+                if (!answer.isCompletedExceptionally()) {
+                    others.put(node, decode(answer.join()));
+                }
+            });
+            answers.clear();
+            note(ChecksumVerdict.of(own, others, replicas.size()));
+        }
+    }
+
+    private void ask(List<NodeInfo> others) {
+        own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
+        // There are no samples below the feature level at which all nodes know the request.
+        if (!own.isEmpty()) {
+            byte[] request = new NodeRequest.AskChecksums(shard).encoded();
+            others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));
+        }
+    }
+
+    private void note(ChecksumVerdict verdict) throws IOException {
+        if (verdict.kind() == ChecksumVerdict.Kind.DISPUTED && dispute.isEmpty() && retries++ < DISPUTE_RETRIES) {
+            return;
+        }
+        retries = 0;
+        switch (verdict.kind()) {
+            case CONFIRMED -> confirmed(verdict);
+            case DIVERGED -> diverged(verdict.index());
+            case DISPUTED -> disputed(verdict);
+            case UNKNOWN -> {}
+        }
+    }
+
+    private void confirmed(ChecksumVerdict verdict) throws IOException {
+        confirmedIndex = Math.max(confirmedIndex, verdict.index());
+        if (verdict.index() >= disputedIndex) {
+            dispute = Optional.empty();
+        }
+        if (divergedIndex > 0 && verdict.index() >= divergedIndex) {
+            divergence.clear();
+            divergedIndex = 0;
+            LOG.log(Level.INFO, "The replica of shard {0} agrees with the majority again", shard);
+        }
+        if (!verdict.differing().isEmpty() && !verdict.differing().equals(reported)) {
+            LOG.log(
+                    Level.WARNING,
+                    "The replicas of shard {0} on {1} differ from the majority",
+                    shard,
+                    verdict.differing());
+        }
+        reported = verdict.differing();
+    }
+
+    private void diverged(long index) {
+        dispute = Optional.empty();
+        if (divergedIndex == 0) {
+            divergence.advanceTo(index);
+            divergedIndex = index;
+            LOG.log(Level.ERROR, whyDiverged().orElseThrow());
+        }
+    }
+
+    private void disputed(ChecksumVerdict verdict) {
+        if (dispute.isEmpty() && divergedIndex == 0) {
+            disputedIndex = verdict.index();
+            dispute = Optional.of(DISPUTED.formatted(shard, verdict.index(), String.join(", ", verdict.differing())));
+            LOG.log(Level.ERROR, dispute.orElseThrow());
+        }
+    }
+
+    // --- any thread ---
+
+    /** Why this replica must not lead; empty if it may. */
+    Optional<String> whyDiverged() {
+        long index = divergedIndex;
+        return index == 0 ? Optional.empty() : Optional.of(DIVERGED.formatted(shard, index));
+    }
+
+    /** A difference that no majority decides. Both sides go on, since barring both would stop the shard. */
+    Optional<String> dispute() {
+        return dispute;
+    }
+
+    /** Where this replica differs from another and no majority agrees with it; 0 if it does not. */
+    long mismatchIndex() {
+        return dispute.isPresent() ? disputedIndex : divergedIndex;
+    }
+
+    /** Up to where a majority was last seen to agree with this replica. */
+    long confirmedIndex() {
+        return confirmedIndex;
+    }
+}

@@ -1,0 +1,9 @@
+-- Room for all that 0.3.0 journaled and could not save: users with many roles, and the dead-letter topic of a topic
+-- with the longest name.
+ALTER TABLE access_entry ADD COLUMN wide_fields BLOB;
+UPDATE access_entry SET wide_fields = CAST(fields AS BLOB);
+ALTER TABLE access_entry DROP COLUMN fields;
+RENAME COLUMN access_entry.wide_fields TO fields;
+ALTER TABLE access_entry ALTER COLUMN fields NOT NULL;
+
+ALTER TABLE topic ALTER COLUMN name SET DATA TYPE VARCHAR(1000);

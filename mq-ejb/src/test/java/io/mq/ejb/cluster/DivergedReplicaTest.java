@@ -1,0 +1,101 @@
+package io.mq.ejb.cluster;
+
+import static io.mq.ejb.cluster.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.broker.BrokerHealth;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.cluster.ClusterDescription.Role;
+import io.mq.core.cluster.ClusterFigures;
+import io.mq.core.command.Levels;
+import io.mq.core.file.NioDisk;
+import io.mq.core.file.PropertiesFile;
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.StateImage;
+import io.mq.ejb.derby.DerbyCheckpointStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One replica's checkpoint is made to say that it has applied something else than the others. */
+class DivergedReplicaTest {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void divergedReplicaIsNamedAndDoesNotLeadAlsoAfterARestart() throws IOException {
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
+            cluster.set("mq.checkpoint.interval", "1s");
+            NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
+            cluster.publish("before");
+            await().atMost(SOON).ignoreExceptions().until(() -> {
+                cluster.ask(cluster.leader().seat().nodeId(), new NodeRequest.RaiseLevel("0", Levels.NEWEST));
+                return NODES.stream().allMatch(node -> cluster.node(node).seat().isMember());
+            });
+            await().atMost(SOON).until(() -> figures(cluster, "n3").confirmedIndex() > 0);
+
+            cluster.stop("n3");
+            changeChecksum(directory.resolve("n3"));
+            cluster.start("n3", directory.resolve("n3"));
+            cluster.publish("after");
+
+            await().atMost(SOON).until(() -> figures(cluster, "n3").mismatchIndex() > 0);
+            String problem = "the replica of shard 0 has diverged: at index %d,"
+                    .formatted(figures(cluster, "n3").mismatchIndex());
+            awaitBarred(cluster, problem);
+            assertThat(figures(cluster, "n1").mismatchIndex()).isZero();
+            assertThat(figures(cluster, "n2").mismatchIndex()).isZero();
+
+            long term = figures(cluster, "n1").term();
+            String peer = PropertiesFile.read(new NioDisk(), directory.resolve("n3/cluster.properties"))
+                    .getProperty("peer-id");
+            // The handover fails if the replica steps down before the old leader has heard from it.
+            await().atMost(SOON).ignoreExceptions().until(() -> {
+                if (figures(cluster, "n1").term() == term) {
+                    cluster.ask(cluster.leader().seat().nodeId(), new NodeRequest.HandOver("0", peer));
+                }
+                return true;
+            });
+            await().atMost(SOON)
+                    .until(() -> Stream.of("n1", "n2")
+                            .map(node -> figures(cluster, node))
+                            .anyMatch(shard -> shard.role() == Role.LEADER && shard.term() > term));
+
+            for (String node : NODES) {
+                cluster.stop(node);
+            }
+            cluster.start("n3", directory.resolve("n3"));
+            awaitBarred(cluster, problem);
+        }
+    }
+
+    private static ClusterFigures.Shard figures(LocalCluster cluster, String node) {
+        return cluster.node(node).seat().figures().shards().get(0);
+    }
+
+    private static void awaitBarred(LocalCluster cluster, String problem) {
+        await().atMost(SOON).untilAsserted(() -> {
+            BrokerHealth health = cluster.node("n3").broker().status().health();
+            assertThat(health.problems()).anyMatch(each -> each.startsWith(problem));
+            assertThat(health.isReady()).isFalse();
+        });
+    }
+
+    private static void changeChecksum(Path data) throws IOException {
+        try (CheckpointStore store = DerbyCheckpointStore.open(data.resolve("checkpoint"))) {
+            StateImage image = store.load();
+            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+            numbers.merge("applied_checksum", 1L, Long::sum);
+            store.replace(image.with(FeatureLevel.NUMBERS, numbers));
+        }
+    }
+}

@@ -1,0 +1,329 @@
+package io.mq.ejb.derby;
+
+import io.mq.batch.BatchCipher;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.SealedBatch;
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessRule;
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.Bound;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Quota;
+import io.mq.core.access.Subject;
+import io.mq.core.access.TopicCreator;
+import io.mq.core.access.User;
+import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.command.AdoptProducerCommand;
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.AlterTopicCommand;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.AssignPartitionCommand;
+import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.CopyMessagesCommand;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.DeleteGroupRecordCommand;
+import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.Levels;
+import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PaddingCommand;
+import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.PutGroupRecordCommand;
+import io.mq.core.command.PutTopicCommand;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.ScheduleCommand;
+import io.mq.core.command.SeekCommand;
+import io.mq.core.command.SettleCommand;
+import io.mq.core.command.SettleCommand.Verb;
+import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.StoreDueTimesCommand;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lane;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.ModifiedUtf8;
+import io.mq.core.message.Names;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicKey;
+import io.mq.core.seal.GivenKey;
+import io.mq.core.seal.Keyring;
+import io.mq.core.seal.MasterKey;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.ProducerSequences;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Commands of every type, in an order in which they take effect. Each name and text is as long as the edges accept with
+ * all settings at their maximum, and of the characters that take most bytes. Batches and lists are only as large as is
+ * quick: their lengths take four bytes, and the journal itself refuses a command that its files cannot hold.
+ */
+final class LargestCommands {
+
+    private static final int METADATA_CHARS_MAX = 1_000_000;
+    private static final int SUBJECT_CHARS_MAX = 200;
+    private static final int REASON_CHARS_MAX = 1000;
+    private static final int FILTER_CHARS_MAX = 4096;
+    private static final int SEGMENT_BYTES_MAX = 1 << 30;
+
+    /** More than two bytes can count. */
+    private static final int MANY = 70_000;
+
+    private static final int MESSAGES = 300;
+    private static final Instant NOW = ShardDataFixture.NOW;
+    private static final long MILLIS = NOW.toEpochMilli();
+    private static final PartitionId PARTITION = new PartitionId(1, 0);
+    private static final RetryPolicy RETRIES = RetryPolicy.DEFAULTS;
+
+    private static final TopicConfig CONFIG = new TopicConfig(
+            Optional.of(TopicConfig.FOREVER),
+            OptionalLong.of(TopicConfig.UNLIMITED),
+            OptionalInt.of(Integer.MAX_VALUE),
+            Optional.of(true));
+
+    private static final TopicConfig WITH_LIFETIME =
+            CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ZERO), Optional.of(true)));
+
+    private static final long MASTER_KEY_ID = Long.MAX_VALUE;
+
+    /** Has the master key that the commands name. */
+    static final Keyring KEYRING = new Keyring(List.of(new GivenKey(new PlainMasterKey(), 1, false)), new Random(1));
+
+    private static final class PlainMasterKey implements MasterKey {
+
+        @Override
+        public long id() {
+            return MASTER_KEY_ID;
+        }
+
+        @Override
+        public byte[] wrap(byte[] context, byte[] key) {
+            return key;
+        }
+
+        @Override
+        public byte[] unwrap(byte[] context, byte[] wrapped) {
+            return wrapped;
+        }
+    }
+
+    private final Random random;
+    private final List<Command<?>> commands = new ArrayList<>();
+
+    private LargestCommands(Random random) {
+        this.random = random;
+    }
+
+    static List<Command<?>> of(Random random) {
+        LargestCommands largest = new LargestCommands(random);
+        largest.addTopics();
+        largest.addProducer();
+        largest.addLogGroups();
+        largest.addQueue();
+        largest.addSchedule();
+        largest.addAccess();
+        largest.addEncryption();
+        return largest.commands;
+    }
+
+    private void add(Command<?>... more) {
+        commands.addAll(List.of(more));
+    }
+
+    /** Begins with a dot, which a file's name has to survive. */
+    private String name() {
+        return "." + pick("abcXYZ019._-", Names.CHARS_MAX - 1);
+    }
+
+    private String subject() {
+        return pick("日本語€", SUBJECT_CHARS_MAX);
+    }
+
+    /** With NUL, and with surrogates that pair up or do not. */
+    private String text(int chars) {
+        return pick("日本語€€€ü\0\uD83D\uDE00", chars);
+    }
+
+    private String pick(String alphabet, int chars) {
+        StringBuilder text = new StringBuilder(chars);
+        random.ints(chars, 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
+        return text.toString();
+    }
+
+    private static RecordBatch batch(int messages) {
+        return ShardDataFixture.batch(Collections.nCopies(messages, "m".repeat(MANY / messages)), NOW);
+    }
+
+    private Topic spreadTopic(int id, TopicConfig config) {
+        return new Topic(id, name(), 3, config, SEGMENT_BYTES_MAX, NOW, 2);
+    }
+
+    private void addTopics() {
+        add(
+                new RaiseLevelCommand(Levels.NEWEST),
+                new BarrierCommand(),
+                new PaddingCommand(),
+                new CreateTopicCommand(name(), 1, CONFIG, SEGMENT_BYTES_MAX, NOW),
+                new CreateTopicCommand(name(), 2, CONFIG, SEGMENT_BYTES_MAX, NOW, 2),
+                new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW),
+                new AlterTopicCommand(1, 2, CONFIG),
+                new AlterTopicCommand(2, 3, WITH_LIFETIME),
+                // No edge asks for a name this long any more, but the logs of 0.3.0 may hold one.
+                new MirrorTopicCommand(1, MILLIS),
+                new DeleteTopicCommand(3),
+                new PutTopicCommand(spreadTopic(11, CONFIG)),
+                new PutTopicCommand(spreadTopic(12, CONFIG), true),
+                new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
+                new AppendCommand(PARTITION, batch(MESSAGES)));
+    }
+
+    private void addProducer() {
+        add(
+                new OpenProducerCommand(Long.MIN_VALUE, 1, NOW),
+                new OpenProducerCommand(Long.MIN_VALUE, 1, NOW, OptionalInt.of(1)),
+                new AdoptProducerCommand(Long.MAX_VALUE, Integer.MAX_VALUE, 1, NOW));
+        for (int sequence = 0; sequence <= ProducerSequences.RECENT_MAX; sequence++) {
+            RecordBatch batch = ShardDataFixture.batch("m");
+            batch.stampProducer(Long.MAX_VALUE, Integer.MAX_VALUE, sequence);
+            add(new AppendCommand(new PartitionId(1, 1), batch));
+        }
+        add(
+                new AdvanceLogStartCommand(new PartitionId(1, 1), 1),
+                new ExpireProducersCommand(LongStream.range(0, MANY).boxed().toList(), NOW));
+    }
+
+    private void addLogGroups() {
+        String group = name();
+        String deleted = name();
+        add(
+                new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, NOW)),
+                new SeekCommand(group, NOW, List.of(new SeekCommand.Target(PARTITION, 1))),
+                new AssignPartitionCommand(group, PARTITION, Long.MAX_VALUE - 1),
+                new CommitOffsetCommand(
+                        group, PARTITION, 2, text(METADATA_CHARS_MAX), NOW, OptionalLong.of(Long.MAX_VALUE)),
+                new CommitOffsetCommand(name(), PARTITION, 2, text(4096), NOW),
+                new PutGroupRecordCommand(new GroupRecord(deleted, GroupRecord.Kind.LOG, NOW)),
+                new CommitOffsetCommand(deleted, PARTITION, 2, "", NOW),
+                new DeleteGroupCommand(deleted),
+                new DeleteGroupRecordCommand(deleted, NOW));
+    }
+
+    private void addQueue() {
+        QueueId queue = new QueueId(name(), PARTITION);
+        GroupSettings settings =
+                GroupSettings.DEFAULTS.asQueue().withFilter("a = '" + text(FILTER_CHARS_MAX - 6) + "'");
+        List<Arrival> arrivals = LongStream.range(0, MESSAGES)
+                .mapToObj(offset -> new Arrival(offset, random.nextLong(), 1, MILLIS, 0))
+                .toList();
+        Lease lease = new Lease(
+                Long.MIN_VALUE, Long.MIN_VALUE, name(), Duration.ofHours(12).toMillis());
+        List<Verdict> verdicts = LongStream.range(1, MESSAGES)
+                .mapToObj(offset -> new Verdict(
+                        offset, lease.id(), Verb.PARK, Optional.empty(), Packer.asStored(text(REASON_CHARS_MAX))))
+                .toList();
+        add(
+                new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),
+                new CommitOffsetCommand(queue.group(), PARTITION, 0, "", GroupOffset.NEVER),
+                new LeaseCommand(
+                        queue,
+                        MILLIS,
+                        RETRIES,
+                        new Admission(0, MESSAGES, arrivals),
+                        List.of(new Want(lease, MESSAGES, Integer.MAX_VALUE, 0, true, true))),
+                new SettleCommand(queue, MILLIS, RETRIES, verdicts),
+                new CopyMessagesCommand(
+                        queue,
+                        CopyMessagesCommand.Purpose.KEEP,
+                        List.of(new CopyMessagesCommand.Source(1, new Place(PARTITION, 1), MANY)),
+                        PARTITION.side(Lane.KEPT),
+                        batch(1)),
+                new RedriveCommand(
+                        queue,
+                        MILLIS,
+                        RedriveCommand.Step.START,
+                        Optional.of(LongStream.range(0, MANY).boxed().toList()),
+                        Integer.MAX_VALUE,
+                        MESSAGES));
+    }
+
+    private void addSchedule() {
+        PartitionId side = PARTITION.side(Lane.HOUR);
+        add(
+                new ScheduleCommand(side, MILLIS + 1, batch(MESSAGES)),
+                new StoreDueTimesCommand(side, 0, batch(1)),
+                new UnscheduleCommand(PARTITION, List.of(new Place(side, 0)), Optional.of(batch(1)), List.of()));
+    }
+
+    private void addAccess() {
+        int rolesMax = ModifiedUtf8.BYTES_MAX / (3 * SUBJECT_CHARS_MAX + 1);
+        Set<String> roles = Stream.generate(this::subject).limit(rolesMax).collect(Collectors.toSet());
+        User user = new User(subject(), Optional.of("h".repeat(60)), roles, "");
+        Permission permission = Permission.parse("publish topic:" + name());
+        List<Permission> limits =
+                Collections.nCopies(20_000 / (permission.toString().length() + 1), permission);
+        AccessEntry deleted = new AccessRule(false, Subject.user(user.name()), permission).toEntry();
+        Stream.of(
+                        user.toEntry(),
+                        AccessToken.of("mq_secret", user.name(), subject(), NOW, Optional.of(NOW), limits)
+                                .toEntry(),
+                        new AccessRule(true, Subject.role(subject()), permission).toEntry(),
+                        new Quota(Subject.role(subject()), Map.of(Bound.TOPICS, Long.MAX_VALUE)).toEntry(),
+                        new TopicCreator(name(), user.name()).toEntry(),
+                        deleted)
+                .forEach(entry -> add(new PutAccessEntryCommand(entry, PutAccessEntryCommand.Expected.ANYTHING)));
+        add(new DeleteAccessEntryCommand(deleted.key()));
+    }
+
+    private void addEncryption() {
+        // The state neither encrypts nor decrypts.
+        BatchCipher none = new BatchCipher() {
+            @Override
+            public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+                System.arraycopy(source, from, target, at, length);
+            }
+
+            @Override
+            public void open(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        TopicKey key = KEYRING.create(1, MASTER_KEY_ID);
+        add(
+                new UseMasterKeyCommand(MASTER_KEY_ID),
+                new AddTopicKeyCommand(key),
+                new AppendCommand(PARTITION, SealedBatch.seal(batch(MESSAGES), 1, 0, key.id(), none)));
+    }
+}

@@ -1,0 +1,112 @@
+package io.mq.ejb.derby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.Seeds;
+import io.mq.core.broker.RaftJournalSource;
+import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.checkpoint.OutgoingSnapshot;
+import io.mq.core.checkpoint.SnapshotTransfer;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandType;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.journal.JournalConfig;
+import io.mq.core.journal.JournalListener;
+import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.journal.SimulatedRaftLog;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StateTables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the edges accept, every later stage holds unchanged: the journal, Derby, a restart and a snapshot. */
+class LargestCommandsTest {
+
+    private static final JournalConfig JOURNAL = new JournalConfig(8 << 20, 1 << 20, 8 << 20, 32 << 10);
+
+    /** Old layouts that are only read, and the form in which the journal itself writes a large append. */
+    private static final Set<CommandType> NEVER_SUBMITTED =
+            Set.of(CommandType.CREATE_TOPIC_1, CommandType.ALTER_TOPIC_1, CommandType.PLACED_APPEND);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void everyTypeOfCommandIsCovered() {
+        Set<CommandType> missing = EnumSet.complementOf(EnumSet.copyOf(NEVER_SUBMITTED));
+        LargestCommands.of(new Random(1)).forEach(command -> missing.remove(command.type()));
+
+        assertThat(missing).as("types without an example in LargestCommands").isEmpty();
+    }
+
+    @Test
+    void largestCommandsSurviveJournalCheckpointRestartAndSnapshot() {
+        Seeds.forEach(2, random -> {
+            Path derby = Files.createTempDirectory(directory, "checkpoint");
+            SimulatedDisk disk = new SimulatedDisk();
+            SimulatedDisk beforeCheckpoint;
+            try (ShardDataFixture node = open(disk, DerbyCheckpointStore.open(derby))) {
+                for (Command<?> command : LargestCommands.of(random)) {
+                    assertThat(node.data().journal().submit(command))
+                            .as("%s", command.type())
+                            .succeedsWithin(Duration.ofMinutes(1));
+                }
+                beforeCheckpoint = disk.afterPowerCut(Survival.NOTHING, random);
+                assertThat(node.data().checkpoint()).isTrue();
+            }
+
+            CheckpointStore store = DerbyCheckpointStore.open(derby);
+            try (ShardDataFixture restarted = open(disk, store)) {
+                StateImage saved = store.load();
+                assertThat(saved.tables().keySet()).containsExactlyInAnyOrderElementsOf(StateTables.ALL);
+                assertSame("a snapshot", fetchSnapshot(restarted, random), saved);
+
+                try (ShardDataFixture replayed = open(beforeCheckpoint, new InMemoryCheckpointStore())) {
+                    assertSame("a replay of the journal", fetchSnapshot(replayed, random), saved);
+                }
+            }
+        });
+    }
+
+    private static ShardDataFixture open(SimulatedDisk disk, CheckpointStore store) {
+        return ShardDataFixture.open(disk, 0, store, JOURNAL, 64, LargestCommands.KEYRING);
+    }
+
+    /** The checkpoint of a new replica that has installed a node's snapshot. */
+    private static StateImage fetchSnapshot(ShardDataFixture node, Random random) throws IOException {
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        AtomicReference<RaftLog.Replica> replica = new AtomicReference<>();
+        RaftJournalSource journals = new RaftJournalSource(
+                new RaftJournalConfig(32 << 10, 8 << 10, 1 << 20, 4),
+                JournalListener.NONE,
+                applied -> opened -> {
+                    replica.set(opened);
+                    return new SimulatedRaftLog().join(opened, applied);
+                },
+                Thread::new);
+        try (ShardDataFixture receiver = ShardDataFixture.open(new SimulatedDisk(), store, journals);
+                OutgoingSnapshot sent = node.data().checkpointer().openSnapshot()) {
+            receiver.data().install(SnapshotTransfer.fetch(sent, receiver.directory(), random), replica.get());
+        }
+        return store.load();
+    }
+
+    /** Does not print the rows, which have megabytes. */
+    private static void assertSame(String stage, StateImage found, StateImage expected) {
+        assertThat(StateTables.ALL.stream().filter(table -> !found.rows(table).equals(expected.rows(table))))
+                .as("tables that differ between Derby and %s", stage)
+                .isEmpty();
+    }
+}
