@@ -139,9 +139,19 @@ public final class ShardMembership {
         return transferTo(RaftPeerId.valueOf(peerId));
     }
 
-    /** Gives up the leadership, also before this replica is ready to lead. Fails where it does not have it. */
+    /**
+     * Gives up the leadership, also before this replica is ready to lead. Fails at once where no other voter has all of the log:
+     * this replica would win the next election again.
+     */
     public CompletableFuture<Void> stepDown() throws IOException {
-        return transferTo(null);
+        ShardStatus status = replica.status();
+        boolean hasSuccessor = status.nearest(status.voters())
+                .filter(peer -> status.lags().get(peer) == 0)
+                .isPresent();
+        return hasSuccessor
+                ? transferTo(null)
+                : CompletableFuture.failedFuture(
+                        new IOException("no other voter has all of the log of shard %s".formatted(replica.shard())));
     }
 
     /** @param next null for whichever replica wins the election */
