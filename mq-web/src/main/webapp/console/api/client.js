@@ -36,7 +36,7 @@ export function withQuery(target, parameters = {}) {
 }
 
 /** Goes by the page's address, before which a proxy may have put a path. */
-export const urlOf = target => new URL(`api/v1/${target}`, location.origin + location.pathname).href;
+export const urlOf = target => new URL(`api/v1/${target}`, location.origin + new URL(document.baseURI).pathname).href;
 
 /** Resolves to the response where it is a success, and rejects with a {@link Problem} where not. */
 export async function request(method, target, { body, signal, authorization = caller.authorization } = {}) {

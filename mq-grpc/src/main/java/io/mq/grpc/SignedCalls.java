@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.Credentials;
 import io.mq.core.session.PassedOn;
 import io.mq.core.session.Session;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -97,6 +99,7 @@ final class SignedCalls implements ServerInterceptor {
 
     private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
         ClientConnections.watchOf(call)
+                .filter(watch -> !sessions.proxies().contains(peer(call.getAttributes())))
                 .ifPresent(watch -> credentials.authorization().ifPresent(watch::refused));
         refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
         return new Listener<>() {};
@@ -121,13 +124,25 @@ final class SignedCalls implements ServerInterceptor {
         }
     }
 
-    private static Credentials credentials(Attributes attributes, Metadata headers) {
-        SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    private Credentials credentials(Attributes attributes, Metadata headers) {
         return new Credentials(
                 Optional.ofNullable(headers.get(AUTHORIZATION)),
                 certificates(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
-                remote instanceof InetSocketAddress inet ? inet.getAddress().getHostAddress() : "",
+                RequestOrigin.of(sessions.proxies(), peer(attributes), name -> values(headers, name))
+                        .address(),
                 Optional.ofNullable(headers.get(CALLER)));
+    }
+
+    private static String peer(Attributes attributes) {
+        SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return remote instanceof InetSocketAddress inet ? inet.getAddress().getHostAddress() : "";
+    }
+
+    private static List<String> values(Metadata headers, String name) {
+        Iterable<String> values = headers.getAll(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+        return values == null
+                ? List.of()
+                : StreamSupport.stream(values.spliterator(), false).toList();
     }
 
     private static List<X509Certificate> certificates(SSLSession session) {

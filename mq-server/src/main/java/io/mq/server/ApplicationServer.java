@@ -79,6 +79,8 @@ final class ApplicationServer {
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
                 // The default of 4 KiB is too small for a JWT with many groups.
                 HTTP + "http2-max-header-list-size-in-bytes=" + HTTP_HEAD_BYTES_MAX,
+                // Responses are handed to this pool, which must not reject them. The application limits the requests.
+                CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,
                 // The application answers /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
                 // All modules with beans say so. Without this, all libraries are searched for beans, a sixth of the

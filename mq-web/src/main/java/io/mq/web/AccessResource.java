@@ -51,6 +51,9 @@ public class AccessResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @Path("me")
     public Me me(@QueryParam("topic") String topic, @QueryParam("group") String group) {
@@ -69,18 +72,18 @@ public class AccessResource {
     @Path("users")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createUser(CreateUser user) {
-        return session.access()
-                .createUser(user.name(), Optional.ofNullable(user.password()), user.roleSet())
-                .thenApply(created -> created(UserDetails.of(created)));
+        return answers.of(
+                session.access().createUser(user.name(), Optional.ofNullable(user.password()), user.roleSet()),
+                created -> created(UserDetails.of(created)));
     }
 
     @PATCH
     @Path("users/{name}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<UserDetails> alterUser(@PathParam("name") String name, AlterUser change) {
-        return session.access()
-                .alterUser(name, Optional.ofNullable(change.password()), change.roleSet())
-                .thenApply(UserDetails::of);
+        return answers.of(
+                session.access().alterUser(name, Optional.ofNullable(change.password()), change.roleSet()),
+                UserDetails::of);
     }
 
     @DELETE
@@ -101,9 +104,9 @@ public class AccessResource {
     @Path("rules")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> addRule(AddRule rule) {
-        return session.access()
-                .addRule(rule.allows(), rule.subject(), rule.permission())
-                .thenApply(added -> created(RuleDetails.of(added)));
+        return answers.of(
+                session.access().addRule(rule.allows(), rule.subject(), rule.permission()),
+                added -> created(RuleDetails.of(added)));
     }
 
     @DELETE
@@ -124,7 +127,7 @@ public class AccessResource {
     @Path("quotas")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<QuotaJson> setQuota(QuotaJson quota) {
-        return session.access().setQuota(quota.read()).thenApply(QuotaJson::of);
+        return answers.of(session.access().setQuota(quota.read()), QuotaJson::of);
     }
 
     @DELETE
@@ -145,13 +148,14 @@ public class AccessResource {
     @Path("tokens")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createToken(CreateToken token) {
-        return session.access()
-                .createToken(
-                        Optional.ofNullable(token.owner()),
-                        token.label(),
-                        Optional.ofNullable(token.expiresIn()),
-                        token.permissions())
-                .thenApply(created -> created(CreatedToken.of(created)));
+        return answers.of(
+                session.access()
+                        .createToken(
+                                Optional.ofNullable(token.owner()),
+                                token.label(),
+                                Optional.ofNullable(token.expiresIn()),
+                                token.permissions()),
+                created -> created(CreatedToken.of(created)));
     }
 
     @DELETE
@@ -177,17 +181,16 @@ public class AccessResource {
     public CompletionStage<AuditEventList> audit(
             @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit,
             @QueryParam("outcome") String outcome) {
-        return session.access()
-                .audit(limit, Words.find("outcome", outcome, Audit.Outcome.values()))
-                .thenApply(events ->
-                        new AuditEventList(events.stream().map(AuditEvent::of).toList()));
+        return answers.of(
+                session.access().audit(limit, Words.find("outcome", outcome, Audit.Outcome.values())),
+                events -> new AuditEventList(events.stream().map(AuditEvent::of).toList()));
     }
 
     private static Response created(Object entity) {
         return Response.status(Response.Status.CREATED).entity(entity).build();
     }
 
-    private static CompletionStage<Response> gone(CompletableFuture<Void> deleted) {
-        return deleted.thenApply(done -> Response.noContent().build());
+    private CompletionStage<Response> gone(CompletableFuture<Void> deleted) {
+        return answers.of(deleted, done -> Response.noContent().build());
     }
 }

@@ -35,7 +35,6 @@ public class ApiApplication extends Application {
                 AccessText.class,
                 ForwardedResource.class,
                 ForwardingFilter.class,
-                CaughtUpFilter.class,
-                BodyLimit.class);
+                CaughtUpFilter.class);
     }
 }

@@ -29,6 +29,9 @@ public class ClusterResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     public CompletionStage<Cluster> describe() {
         return shown(session.describeCluster());
@@ -65,7 +68,7 @@ public class ClusterResource {
         return shown(session.finishUpgrade());
     }
 
-    private static CompletionStage<Cluster> shown(CompletableFuture<ClusterDescription> cluster) {
-        return cluster.thenApply(Cluster::of);
+    private CompletionStage<Cluster> shown(CompletableFuture<ClusterDescription> cluster) {
+        return answers.of(cluster, Cluster::of);
     }
 }

@@ -30,6 +30,9 @@ public class DeadLettersResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @CaughtUp
     public CompletionStage<DeadLetterQueueList> list(
@@ -38,7 +41,7 @@ public class DeadLettersResource {
             @QueryParam("pageToken") @DefaultValue("") String pageToken,
             @QueryParam("pageSize") @DefaultValue("0") Integer pageSize) {
         Page.Request request = new Page.Request("", pageToken, pageSize);
-        return Answers.apart(session.watch().sample(), sample -> {
+        return answers.of(session.watch().sample(), sample -> {
             List<DeadLetterQueue> queues = sample.groups().stream()
                     .filter(each -> group.isEmpty() || each.name().equals(group))
                     .flatMap(each -> each.queues().stream().map(queue -> DeadLetterQueue.of(each.name(), queue)))

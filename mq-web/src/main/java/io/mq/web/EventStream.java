@@ -3,86 +3,85 @@ package io.mq.web;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.overview.Sample;
 import io.mq.core.session.WatchSession;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
-import jakarta.ws.rs.sse.Sse;
-import jakarta.ws.rs.sse.SseEventSink;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
-/**
- * Sends one client the overview again and again. It has a thread of its own, since a write waits for the client: one
- * that does not read holds up nobody else, and nothing piles up for it. {@link StalledReaders} ends that wait.
- */
-final class EventStream {
-    private static final Logger LOG = System.getLogger(EventStream.class.getName());
+/** Sends one client the overview again and again, as server-sent events. */
+final class EventStream implements BodySource {
+
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** Each takes a thread. */
+    /** Longer than a few lost packets hold a connection up. {@link StalledReaders} makes a stall visible. */
+    private static final Duration STALL_MAX = Duration.ofSeconds(5);
+
+    /** Each builds an overview of its own in every interval. */
     private static final int STREAMS_MAX = 32;
 
-    private static final Semaphore ROOM = new Semaphore(STREAMS_MAX);
+    private static final Semaphore PERMITS = new Semaphore(STREAMS_MAX);
     private static final Jsonb JSON = JsonbBuilder.create();
 
     private final WatchSession watch;
-    private final SseEventSink sink;
-    private final Sse sse;
+    private final Answers answers;
+    private long eventsLeft;
+    private long delayMillis;
 
-    EventStream(WatchSession watch, SseEventSink sink, Sse sse) {
+    private EventStream(WatchSession watch, Answers answers, long events) {
         this.watch = watch;
-        this.sink = sink;
-        this.sse = sse;
+        this.answers = answers;
+        this.eventsLeft = events;
     }
 
     /** @throws BrokerException {@link Reason#BROKER_BUSY} */
-    void start(long events) {
-        if (!ROOM.tryAcquire()) {
+    static CompletionStage<Response> send(WatchSession watch, Answers answers, long events) {
+        if (!PERMITS.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
                             "%d event streams are open at this node already; close one, or poll the overview"
                                     .formatted(STREAMS_MAX))
                     .retryAfter(INTERVAL);
         }
-        Thread thread = new Thread(() -> run(events), "mq-events");
-        thread.setDaemon(true);
-        thread.start();
+        answers.exchange().setIdleMax(STALL_MAX);
+        return answers.stream(
+                Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, answers, events));
     }
 
-    private void run(long events) {
-        try (sink) {
-            for (long left = events; sendOverview() && left > 1; left--) {
-                Thread.sleep(INTERVAL.toMillis());
-            }
-        } catch (CompletionException | IllegalStateException e) {
-            LOG.log(Level.DEBUG, "The client of an event stream has gone", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            ROOM.release();
+    @Override
+    public CompletableFuture<ByteBuffer> next() {
+        if (eventsLeft-- == 0) {
+            return CompletableFuture.completedFuture(null);
         }
+        CompletableFuture<Void> due =
+                new CompletableFuture<Void>().completeOnTimeout(null, delayMillis, TimeUnit.MILLISECONDS);
+        delayMillis = INTERVAL.toMillis();
+        return answers.after(due)
+                .thenCompose(now -> answers.after(watch.sample()))
+                .handle((sample, failure) -> {
+                    if (failure == null) {
+                        return event("overview", OverviewJson.Overview.of(sample, null));
+                    }
+                    // The caller's credentials have ended, or the node stops.
+                    eventsLeft = 0;
+                    return event("problem", Problem.of(Failures.refusal(failure, "the figures cannot be read")));
+                });
     }
 
-    /** Answers false where the caller's credentials have ended, or the node stops; the last event says so. */
-    private boolean sendOverview() {
-        Sample sample;
-        try {
-            sample = watch.sample().join();
-        } catch (BrokerException | CompletionException e) {
-            send("problem", Problem.of(Failures.refusal(e, "the figures cannot be read")));
-            return false;
-        }
-        send("overview", OverviewJson.Overview.of(sample, null));
-        return true;
+    private static ByteBuffer event(String name, Object content) {
+        return ByteBuffer.wrap(
+                ("event: " + name + "\ndata: " + JSON.toJson(content) + "\n\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private void send(String name, Object content) {
-        sink.send(sse.newEvent(name, JSON.toJson(content)))
-                .toCompletableFuture()
-                .join();
+    @Override
+    public void close() {
+        PERMITS.release();
     }
 }

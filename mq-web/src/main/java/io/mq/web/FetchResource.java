@@ -33,6 +33,9 @@ public class FetchResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     public CompletionStage<MessageList> fetch(
             @PathParam("topic") String topic,
@@ -42,10 +45,11 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        CompletionStage<Fetched> answer = offset == null
-                ? session.fetchOldest(topic, partition, max, maxBytes, wait)
-                : session.fetch(topic, partition, offset, max, maxBytes, wait);
-        return Answers.apart(answer, fetched -> MessageList.of(fetched, encoding));
+        answers.exchange().beginLongPoll(wait);
+        return answers.load(memory -> offset == null
+                        ? session.fetchOldest(topic, partition, max, maxBytes, wait, memory)
+                        : session.fetch(topic, partition, offset, max, maxBytes, wait, memory))
+                .thenCompose(fetched -> send(fetched, encoding));
     }
 
     @GET
@@ -55,8 +59,16 @@ public class FetchResource {
             @PathParam("partition") Integer partition,
             @QueryParam("offset") @DefaultValue("0") Long offset,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return Answers.apart(
-                session.queues().fetchKept(topic, partition, offset), fetched -> MessageList.of(fetched, encoding));
+        return answers.loadAndMeasure(
+                        () -> session.queues().fetchKept(topic, partition, offset),
+                        fetched -> fetched.messages().stream()
+                                .mapToLong(message -> MessageJson.heapBytes(message.record()))
+                                .sum())
+                .thenCompose(fetched -> send(fetched, encoding));
+    }
+
+    private CompletionStage<MessageList> send(Fetched fetched, Encoding encoding) {
+        return answers.sendJson(encoding, body -> MessageList.of(fetched, body));
     }
 
     @GET
@@ -66,11 +78,11 @@ public class FetchResource {
             @PathParam("topic") String topic,
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
-        return Answers.apart(
-                session.fetch(topic, partition, offset, 1, 1, Duration.ZERO), fetched -> raw(fetched, offset));
+        return answers.load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
+                .thenCompose(fetched -> sendRaw(fetched, offset));
     }
 
-    private static Response raw(Fetched fetched, long offset) {
+    private CompletionStage<Response> sendRaw(Fetched fetched, long offset) {
         long found = fetched.messages().isEmpty()
                 ? fetched.end()
                 : fetched.messages().get(0).offset();
@@ -87,6 +99,9 @@ public class FetchResource {
                     "the partition has offsets %d to %d".formatted(fetched.start(), fetched.end() - 1),
                     Map.of("start", Long.toString(fetched.start()), "end", Long.toString(fetched.end())));
         }
-        return RawMessage.response(fetched, fetched.messages().get(0));
+        Fetched.Message message = fetched.messages().get(0);
+        return answers.send(
+                RawMessage.head(fetched, message),
+                new MessageBody(Encoding.BASE64).appendBytes(message.record().payload()));
     }
 }

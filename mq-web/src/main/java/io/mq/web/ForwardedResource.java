@@ -1,6 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.cluster.Leadership;
+import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.PassedOn;
 import io.mq.core.session.Session;
 import io.mq.web.request.FreeParameters;
@@ -45,6 +46,9 @@ public class ForwardedResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     public CompletionStage<Response> get(@Context ContainerRequestContext request) throws IOException {
         return forward(request);
@@ -83,10 +87,16 @@ public class ForwardedResource {
         Leadership leadership = (Leadership) request.getProperty(ForwardingFilter.LEADERSHIP);
         URI base = request.getUriInfo().getBaseUri();
         byte[] body = request.getEntityStream().readAllBytes();
-        return leader.send(
+        RequestOrigin origin = (RequestOrigin) request.getProperty(HttpDoor.ORIGIN);
+        return answers.after(leader.send(
                         new LeaderRequests.Request(request.getMethod(), target.toString(), headers(request), body),
-                        leadership)
-                .thenApply(answer -> response(answer, base));
+                        leadership))
+                .thenCompose(answer -> {
+                    if (answer.body().length() < 0 || answer.body().length() > ForwardedBody.HELD_BYTES) {
+                        answers.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
+                    }
+                    return answers.stream(head(answer, base, origin), answer.body());
+                });
     }
 
     /** With the caller in place of the credentials, where there are any. */
@@ -102,12 +112,15 @@ public class ForwardedResource {
         return headers;
     }
 
-    private static Response response(LeaderRequests.Answer answer, URI base) {
+    private static Response.ResponseBuilder head(LeaderRequests.Answer answer, URI base, RequestOrigin origin) {
         Response.ResponseBuilder response = Response.status(answer.status());
         answer.headers()
                 .forEach((name, values) -> values.forEach(value -> response.header(
-                        name, name.equalsIgnoreCase(HttpHeaders.LOCATION) ? here(value, base) : value)));
-        return response.entity(answer.body()).build();
+                        name,
+                        name.equalsIgnoreCase(HttpHeaders.LOCATION)
+                                ? origin.external(URI.create(here(value, base)))
+                                : value)));
+        return response;
     }
 
     /** What the leader has made is reached through this node as well, and through the leader perhaps not. */

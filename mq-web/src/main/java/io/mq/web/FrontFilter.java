@@ -4,6 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.web.console.BrowserRules;
 import io.mq.web.request.Field;
 import io.mq.web.request.Target;
+import io.mq.web.transport.Exchange;
 import jakarta.inject.Inject;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -54,7 +55,11 @@ public class FrontFilter extends HttpFilter {
         HttpServletRequest readable;
         try {
             readable = new Readable(request);
+            Exchange exchange = exchangeOf(request);
             door.open(request);
+            request.setAttribute(
+                    HttpDoor.ANSWERS,
+                    new Answers(exchange, response, request.getMethod().equals("HEAD")));
         } catch (BrokerException e) {
             e.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", Problems.seconds(delay)));
             Problem.of(e).write(response);
@@ -74,6 +79,15 @@ public class FrontFilter extends HttpFilter {
                 answer(HttpServletResponse.SC_METHOD_NOT_ALLOWED, request, response);
             }
         }
+    }
+
+    /** @throws BrokerException if the request was refused while it arrived */
+    private static Exchange exchangeOf(HttpServletRequest request) {
+        Exchange exchange = Exchange.of(request);
+        exchange.refusal().ifPresent(refusal -> {
+            throw refusal;
+        });
+        return exchange;
     }
 
     private static void pass(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
@@ -113,20 +127,10 @@ public class FrontFilter extends HttpFilter {
                 throw Field.invalid(
                         "path", "has a ';' and what follows it is not known here; write %3B for the sign itself");
             }
-            requireEndOfBody(request);
             List<String> contentTypes = Collections.list(request.getHeaders("Content-Type"));
             contentTypes.forEach(Readable::requireMediaType);
             if (contentTypes.size() > 1) {
                 throw Field.invalid("Content-Type", "is there more than once");
-            }
-        }
-
-        /** {@link UnusedUpgrade} says why there may be none. HTTP/2 is taken indeed. */
-        private static void requireEndOfBody(HttpServletRequest request) {
-            String offer = request.getHeader("Upgrade");
-            boolean hasBody = request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null;
-            if (offer != null && !offer.startsWith("h2c") && hasBody) {
-                throw Field.invalid("Upgrade", "is not taken together with a body; leave it out");
             }
         }
 

@@ -57,6 +57,9 @@ public class GroupsResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @CaughtUp
     public CompletionStage<GroupList> list(
@@ -68,7 +71,7 @@ public class GroupsResource {
             @QueryParam("minDead") @DefaultValue("0") @Within(min = 0) Long minDead) {
         Optional<GroupSample.State> wantedState = Words.find("state", state, GroupSample.State.values());
         Optional<GroupRecord.Kind> kind = Words.find("ackMode", ackMode, GroupRecord.Kind.values());
-        return Answers.apart(session.watch().sample(), sample -> {
+        return answers.of(session.watch().sample(), sample -> {
             List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
                     .stream()
                             .filter(group -> asked.admits(group.name()))
@@ -86,16 +89,14 @@ public class GroupsResource {
     @Path("{group}")
     public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
         GroupDescription description = session.describeGroup(group);
-        return Answers.apart(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+        return answers.of(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
     }
 
     @PATCH
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        return session.queues()
-                .alterGroup(group, change.toChange(), change.topicsToAdd())
-                .thenApply(GroupConfig::of);
+        return answers.of(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
     }
 
     @PUT
@@ -108,8 +109,8 @@ public class GroupsResource {
     @DELETE
     @Path("{group}")
     public CompletionStage<Response> delete(@PathParam("group") String group) {
-        return session.deleteGroup(group)
-                .thenApply(deleted -> Response.noContent().build());
+        return answers.of(
+                session.deleteGroup(group), deleted -> Response.noContent().build());
     }
 
     @GET
@@ -123,13 +124,14 @@ public class GroupsResource {
     @Path("{group}/offsets")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<CommittedOffset> commit(@PathParam("group") String group, CommitOffset commit) {
-        return session.commit(
+        return answers.of(
+                session.commit(
                         group,
                         commit.topic(),
                         commit.partition() == null ? 0 : commit.partition(),
                         commit.offset(),
-                        commit.metadata() == null ? "" : commit.metadata())
-                .thenApply(committed -> new CommittedOffset(committed.offset()));
+                        commit.metadata() == null ? "" : commit.metadata()),
+                committed -> new CommittedOffset(committed.offset()));
     }
 
     @POST
@@ -138,7 +140,7 @@ public class GroupsResource {
     public CompletionStage<SoughtGroup> seek(@PathParam("group") String group, SeekGroup seek) {
         CompletionStage<List<SoughtTopic>> sought = Boolean.TRUE.equals(seek.allTopics())
                 ? session.seekAllTopics(group, seek.positionInAllTopics(), Boolean.TRUE.equals(seek.dryRun()))
-                : session.seekTopic(seek.asRequest(group)).thenApply(List::of);
-        return Answers.apart(sought, SoughtGroup::of);
+                : answers.of(session.seekTopic(seek.asRequest(group)), List::of);
+        return answers.of(sought, SoughtGroup::of);
     }
 }

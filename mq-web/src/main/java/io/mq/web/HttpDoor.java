@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Credentials;
@@ -14,18 +15,28 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.glassfish.grizzly.http.HttpRequestPacket;
 
 /** Signs in whoever sends a request, but for the console's files, and keeps other sites' pages out. */
 @ApplicationScoped
 public class HttpDoor {
+
+    /** Of the servlet request, as is {@link #ORIGIN}. */
+    static final String ANSWERS = Answers.class.getName();
+
+    static final String ORIGIN = RequestOrigin.class.getName();
 
     private static final String SESSION = Session.class.getName();
 
@@ -52,6 +63,12 @@ public class HttpDoor {
 
     /** @throws BrokerException where the request is to go no further */
     void open(HttpServletRequest request) {
+        request.setAttribute(
+                ORIGIN,
+                RequestOrigin.of(
+                        sessions.proxies(),
+                        request.getRemoteAddr(),
+                        name -> Collections.list(request.getHeaders(name))));
         requireOwnPage(request);
         if (ConsolePage.serves(request)) {
             return;
@@ -70,6 +87,28 @@ public class HttpDoor {
     @Produces
     public Session session(HttpServletRequest request) {
         return of(request);
+    }
+
+    @Produces
+    public Answers answers(HttpServletRequest request) {
+        return (Answers) request.getAttribute(ANSWERS);
+    }
+
+    static RequestOrigin originOf(HttpServletRequest request) {
+        return (RequestOrigin) request.getAttribute(ORIGIN);
+    }
+
+    /** Checks a request's credentials before its body is kept. {@link #open} checks again, and finds the password cached. */
+    CompletableFuture<Void> checkEarly(HttpRequestPacket request, Executor executor) {
+        RequestOrigin origin = RequestOrigin.of(
+                sessions.proxies(),
+                request.getRemoteAddress(),
+                name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
+                        .toList());
+        return sessions.signIn(
+                        credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin))
+                .whenCompleteAsync((session, failure) -> {}, executor)
+                .thenAccept(Session::requireUser);
     }
 
     static Session of(HttpServletRequest request) {
@@ -111,7 +150,10 @@ public class HttpDoor {
         }
         // A proxy may ask this node by another name, and says then which one it was asked by.
         return authority != null
-                && Stream.of(request.getHeader("Host"), request.getHeader("X-Forwarded-Host"))
+                && Stream.of(
+                                request.getHeader("Host"),
+                                request.getHeader("X-Forwarded-Host"),
+                                originOf(request).host().orElse(null))
                         .anyMatch(authority::equalsIgnoreCase);
     }
 
@@ -156,10 +198,15 @@ public class HttpDoor {
 
     private static Credentials credentials(HttpServletRequest request) {
         X509Certificate[] chain = (X509Certificate[]) request.getAttribute(CERTIFICATES);
+        return credentials(request::getHeader, chain == null ? List.of() : List.of(chain), originOf(request));
+    }
+
+    private static Credentials credentials(
+            UnaryOperator<String> headers, List<X509Certificate> chain, RequestOrigin origin) {
         return new Credentials(
-                Optional.ofNullable(request.getHeader("Authorization")),
-                chain == null ? List.of() : List.of(chain),
-                request.getRemoteAddr(),
-                Optional.ofNullable(request.getHeader(PassedOn.HEADER)));
+                Optional.ofNullable(headers.apply("Authorization")),
+                chain,
+                origin.address(),
+                Optional.ofNullable(headers.apply(PassedOn.HEADER)));
     }
 }

@@ -1,7 +1,10 @@
 package io.mq.web;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.config.Configuration;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
+import io.mq.web.transport.ExchangeFilter;
 import jakarta.inject.Inject;
 import jakarta.servlet.ServletContextEvent;
 import jakarta.servlet.ServletContextListener;
@@ -13,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.glassfish.grizzly.Transport;
 import org.glassfish.grizzly.http.server.HttpServerFilter;
 import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.nio.transport.TCPNIOTransport;
@@ -36,11 +40,24 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     @Inject
     private NodeTls tls;
 
+    @Inject
+    private Broker broker;
+
+    @Inject
+    private Configuration configuration;
+
+    @Inject
+    private HttpDoor door;
+
+    private ExchangeFilter exchanges;
+
     private final HttpServerProbe[] probes = {new BarePercent(), new UnusedUpgrade(), new StalledReaders()};
 
     @Override
     public void contextInitialized(ServletContextEvent event) {
         filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
+        exchanges = ExchangeFilter.putInto(
+                (Transport) askListener("getTransport"), broker.memory(), configuration, door::checkEarly);
         tls.server().ifPresent(HttpServerListener::secure);
         try {
             ManagementFactory.getPlatformMBeanServer().registerMBean(this, new ObjectName(NAME));
@@ -52,6 +69,9 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     @Override
     public void contextDestroyed(ServletContextEvent event) {
         filters().forEach(filter -> filter.getMonitoringConfig().removeProbes(probes));
+        if (exchanges != null) {
+            exchanges.close();
+        }
         try {
             ManagementFactory.getPlatformMBeanServer().unregisterMBean(new ObjectName(NAME));
         } catch (JMException e) {

@@ -9,7 +9,6 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.tls.NodeDialing;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,7 +18,6 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
@@ -69,6 +68,9 @@ final class LeaderRequests {
             "content-length",
             "expect");
 
+    /** This node has evaluated them. A leader that trusts this node's address would believe forged ones. */
+    private static final Pattern OF_PROXIES = Pattern.compile("(?i)forwarded|x-forwarded-.*");
+
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final String nodeId;
@@ -97,7 +99,7 @@ final class LeaderRequests {
     record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {}
 
     /** What the leader answered, without what belongs to the connection to it. */
-    record Answer(NodeAddresses leader, int status, Map<String, List<String>> headers, InputStream body) {}
+    record Answer(NodeAddresses leader, int status, Map<String, List<String>> headers, BodySource body) {}
 
     /**
      * @param leaderships of all shards
@@ -156,11 +158,11 @@ final class LeaderRequests {
 
     private CompletableFuture<Answer> send(Request request, Way way) {
         NodeAddresses leader = way.leader;
-        CompletableFuture<HttpResponse<InputStream>> sent;
+        CompletableFuture<HttpResponse<BodySource>> sent;
         try {
             sent = dialing.isPresent() && leader.takesTls()
                     ? sendEncrypted(request, leader)
-                    : client.sendAsync(onward("http://" + leader.http(), request), BodyHandlers.ofInputStream());
+                    : client.sendAsync(onward("http://" + leader.http(), request), LeaderRequests::body);
         } catch (RuntimeException e) {
             room.release();
             throw e;
@@ -168,38 +170,47 @@ final class LeaderRequests {
         open.put(sent, way);
         // It may have changed before this was there to be given up.
         giveUpThoseToOthers();
-        return sent.handle((response, failure) -> {
-            open.remove(sent);
-            room.release();
-            if (failure != null) {
-                throw refusal(request, leader, failure);
-            }
-            figures.call();
-            figures.bytes(request.body().length
-                    + response.headers().firstValueAsLong("content-length").orElse(0));
-            return new Answer(
-                    leader, response.statusCode(), passedOn(response.headers().map()), response.body());
-        });
+        // The JDK completes this future in the common pool, and a change of leader cancels it on a cluster thread.
+        return sent.handleAsync(
+                (response, failure) -> {
+                    open.remove(sent);
+                    room.release();
+                    if (failure != null) {
+                        throw refusal(request, leader, failure);
+                    }
+                    figures.call();
+                    figures.bytes(request.body().length
+                            + response.headers()
+                                    .firstValueAsLong("content-length")
+                                    .orElse(0));
+                    return new Answer(
+                            leader,
+                            response.statusCode(),
+                            passedOn(response.headers().map()),
+                            response.body());
+                },
+                executor);
     }
 
     /**
      * Looks the node's name up by itself: of a host with a name, the client here would ask for the certificate of that name,
      * and not for the node's own. That may take long, so it is left to a thread that may wait.
      */
-    private CompletableFuture<HttpResponse<InputStream>> sendEncrypted(Request request, NodeAddresses leader) {
-        CompletableFuture<HttpResponse<InputStream>> answer = new CompletableFuture<>();
+    private CompletableFuture<HttpResponse<BodySource>> sendEncrypted(Request request, NodeAddresses leader) {
+        CompletableFuture<HttpResponse<BodySource>> answer = new CompletableFuture<>();
         executor.execute(() -> {
             try {
-                CompletableFuture<HttpResponse<InputStream>> sent = client.sendAsync(
-                        onward("https://" + SocketAddresses.resolved(leader.http()), request),
-                        BodyHandlers.ofInputStream());
-                var whenAnswered = sent.whenComplete((response, failure) -> {
-                    if (failure != null) {
-                        answer.completeExceptionally(failure);
-                    } else if (!answer.complete(response)) {
-                        discard(response.body());
-                    }
-                });
+                CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
+                        onward("https://" + SocketAddresses.resolved(leader.http()), request), LeaderRequests::body);
+                var whenAnswered = sent.whenCompleteAsync(
+                        (response, failure) -> {
+                            if (failure != null) {
+                                answer.completeExceptionally(failure);
+                            } else if (!answer.complete(response)) {
+                                response.body().close();
+                            }
+                        },
+                        executor);
                 var whenGivenUp = answer.whenComplete((response, failure) -> {
                     if (answer.isCancelled()) {
                         sent.cancel(true);
@@ -212,13 +223,9 @@ final class LeaderRequests {
         return answer;
     }
 
-    /** The connection is used again only when it has been. */
-    private static void discard(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException e) {
-            // Nobody waits for it.
-        }
+    private static ForwardedBody body(HttpResponse.ResponseInfo head) {
+        return new ForwardedBody(
+                head.headers().firstValueAsLong("content-length").orElse(-1));
     }
 
     private HttpRequest onward(String server, Request request) {
@@ -229,7 +236,11 @@ final class LeaderRequests {
                         request.body().length == 0
                                 ? BodyPublishers.noBody()
                                 : BodyPublishers.ofByteArray(request.body()));
-        passedOn(request.headers()).forEach((name, values) -> values.forEach(value -> onward.header(name, value)));
+        passedOn(request.headers()).forEach((name, values) -> {
+            if (!OF_PROXIES.matcher(name).matches()) {
+                values.forEach(value -> onward.header(name, value));
+            }
+        });
         return onward.setHeader(FORWARDED_BY, nodeId).build();
     }
 

@@ -26,7 +26,7 @@ public class LeaderRequestsBean {
 
     @PostConstruct
     void start() {
-        // As many as there are answers on their way to slow clients; requests are bounded.
+        // A thread may wait for DNS. LeaderRequests bounds the requests, and with them the threads.
         executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "mq-web-leader");
             thread.setDaemon(true);

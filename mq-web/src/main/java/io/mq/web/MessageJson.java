@@ -20,6 +20,9 @@ import java.util.OptionalInt;
 /** Messages on their way in and out, in JSON. */
 final class MessageJson {
 
+    /** The objects of a message in a response, and its members other than the content. */
+    static final int MESSAGE_OVERHEAD_BYTES = 1024;
+
     private MessageJson() {}
 
     /**
@@ -57,6 +60,11 @@ final class MessageJson {
                     headers == null ? List.of() : headersOf(headers));
             return request(topic, message, partition, durability, deadLetter, due(delay, deliverAt), ttl);
         }
+    }
+
+    /** The memory of a decoded message and of its JSON, but for the encoded key and payload. */
+    static long heapBytes(Record record) {
+        return MESSAGE_OVERHEAD_BYTES + record.sizeInBytes();
     }
 
     static List<Header> headersOf(Map<String, String> headers) {
@@ -126,14 +134,14 @@ final class MessageJson {
     public record MessageList(
             String topic, int partition, long startOffset, long endOffset, List<FetchedMessage> messages) {
 
-        static MessageList of(Fetched fetched, Encoding encoding) {
+        static MessageList of(Fetched fetched, MessageBody body) {
             return new MessageList(
                     fetched.topic().name(),
                     fetched.partition().partition(),
                     fetched.start(),
                     fetched.end(),
                     fetched.messages().stream()
-                            .map(message -> FetchedMessage.of(fetched, message, encoding))
+                            .map(message -> FetchedMessage.of(fetched, message, body))
                             .toList());
         }
     }
@@ -141,8 +149,8 @@ final class MessageJson {
     public record FetchedMessage(
             long offset, String messageId, String timestamp, String key, String payload, Map<String, String> headers) {
 
-        static FetchedMessage of(Fetched fetched, Fetched.Message message, Encoding encoding) {
-            Content content = Content.of(message.record(), encoding);
+        static FetchedMessage of(Fetched fetched, Fetched.Message message, MessageBody body) {
+            Content content = Content.of(message.record(), body);
             return new FetchedMessage(
                     message.offset(),
                     fetched.messageId(message),
@@ -156,11 +164,10 @@ final class MessageJson {
     /** What a producer has put into a message. */
     public record Content(String key, String payload, Map<String, String> headers) {
 
-        static Content of(Record record, Encoding encoding) {
+        static Content of(Record record, MessageBody body) {
             Map<String, String> headers = new LinkedHashMap<>();
             record.headers().forEach(header -> headers.put(header.name(), header.value()));
-            return new Content(
-                    record.key().map(encoding::encode).orElse(null), encoding.encode(record.payload()), headers);
+            return new Content(record.key().map(body::encode).orElse(null), body.encode(record.payload()), headers);
         }
     }
 }

@@ -31,6 +31,8 @@ public class MetricsResource {
 
     private static final ExpositionFormats FORMATS = ExpositionFormats.init();
 
+    private static final Object SCRAPING = new Object();
+
     private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
 
     /** Where a scraper likes all equally, it gets the first. */
@@ -66,7 +68,12 @@ public class MetricsResource {
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
-        StreamingOutput body = out -> writer.write(out, registry.scrape());
+        StreamingOutput body = out -> {
+            // With many topics a scrape builds tens of megabytes. The write only fills memory, and waits for no client.
+            synchronized (SCRAPING) {
+                writer.write(out, registry.scrape());
+            }
+        };
         return Response.ok(body)
                 .header(HttpHeaders.CONTENT_TYPE, writer.getContentType())
                 .build();

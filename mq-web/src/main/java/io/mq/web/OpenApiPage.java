@@ -43,6 +43,15 @@ public class OpenApiPage extends HttpServlet {
         return json.toJson(document).getBytes(StandardCharsets.UTF_8);
     }
 
+    /** @param server how the document writes its server's URL */
+    private static byte[] below(String prefix, byte[] document, String server) {
+        return prefix.isEmpty()
+                ? document
+                : new String(document, StandardCharsets.UTF_8)
+                        .replace(server.formatted("/"), server.formatted(prefix))
+                        .getBytes(StandardCharsets.UTF_8);
+    }
+
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String format = request.getParameter("format");
@@ -54,7 +63,8 @@ public class OpenApiPage extends HttpServlet {
         String accept = request.getHeader("Accept");
         boolean isJsonWanted =
                 format == null ? accept != null && accept.contains("json") : format.equalsIgnoreCase("json");
-        byte[] document = isJsonWanted ? JSON : YAML;
+        String prefix = HttpDoor.originOf(request).prefix();
+        byte[] document = isJsonWanted ? below(prefix, JSON, "\"url\":\"%s\"") : below(prefix, YAML, "- url: %s\n");
         response.setContentType(isJsonWanted ? "application/json" : "text/plain");
         response.setContentLength(document.length);
         response.getOutputStream().write(document);

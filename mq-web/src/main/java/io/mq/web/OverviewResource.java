@@ -19,8 +19,6 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.sse.Sse;
-import jakarta.ws.rs.sse.SseEventSink;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
@@ -32,11 +30,14 @@ public class OverviewResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @Path("overview")
     public CompletionStage<Overview> overview(@QueryParam("history") @DefaultValue("false") Boolean withHistory) {
         History history = withHistory ? History.of(session.watch().history()) : null;
-        return Answers.apart(session.watch().sample(), sample -> Overview.of(sample, history));
+        return answers.of(session.watch().sample(), sample -> Overview.of(sample, history));
     }
 
     @GET
@@ -56,11 +57,8 @@ public class OverviewResource {
     @GET
     @Path("events")
     @Produces(MediaType.SERVER_SENT_EVENTS)
-    public void events(
-            @QueryParam("count") @Within(min = 1) Long count,
-            @Context SseEventSink sink,
-            @Context Sse sse,
-            @Context HttpServletRequest request) {
+    public CompletionStage<Response> events(
+            @QueryParam("count") @Within(min = 1) Long count, @Context HttpServletRequest request) {
         // JAX-RS would say GET for a HEAD too.
         if (request.getMethod().equals(HttpMethod.HEAD)) {
             // Nothing would ever be written, so the stream would not notice that its client has gone.
@@ -68,6 +66,6 @@ public class OverviewResource {
                     .allow(HttpMethod.GET)
                     .build());
         }
-        new EventStream(session.watch(), sink, sse).start(Objects.requireNonNullElse(count, Long.MAX_VALUE));
+        return EventStream.send(session.watch(), answers, Objects.requireNonNullElse(count, Long.MAX_VALUE));
     }
 }

@@ -24,6 +24,7 @@ final class Providers {
                                 Declarations.class,
                                 Parameters.class,
                                 JsonBody.class,
+                                ResponseLimit.class,
                                 Problems.Refusals.class,
                                 Problems.HttpErrors.class,
                                 Problems.Everything.class),

@@ -40,6 +40,9 @@ public class PublishResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> publish(@PathParam("topic") String topic, PublishMessage message) {
@@ -79,8 +82,9 @@ public class PublishResource {
     }
 
     private CompletionStage<Response> publish(PublishRequest request) {
-        return session.publish(request)
-                .thenApply(published -> Response.status(Response.Status.CREATED)
+        return answers.of(
+                session.publish(request),
+                published -> Response.status(Response.Status.CREATED)
                         .entity(Acknowledged.of(published))
                         .build());
     }

@@ -74,9 +74,9 @@ final class QueueJson {
             Explained explanation,
             Content original) {
 
-        static QueuedMessage of(ListedMessage listed, Encoding encoding) {
+        static QueuedMessage of(ListedMessage listed, MessageBody body) {
             QueuedRecord message = listed.message();
-            Content content = Content.of(message.record(), encoding);
+            Content content = Content.of(message.record(), body);
             return new QueuedMessage(
                     message.partition(),
                     message.offset(),
@@ -86,19 +86,17 @@ final class QueueJson {
                     content.payload(),
                     content.headers(),
                     Explained.of(listed.explanation()),
-                    listed.original()
-                            .map(record -> Content.of(record, encoding))
-                            .orElse(null));
+                    listed.original().map(record -> Content.of(record, body)).orElse(null));
         }
     }
 
     /** @param nextPageToken missing on the last page */
     public record QueuedMessageList(List<QueuedMessage> messages, String nextPageToken) {
 
-        static QueuedMessageList of(Listing page, Encoding encoding) {
+        static QueuedMessageList of(Listing page, MessageBody body) {
             return new QueuedMessageList(
                     page.messages().stream()
-                            .map(listed -> QueuedMessage.of(listed, encoding))
+                            .map(listed -> QueuedMessage.of(listed, body))
                             .toList(),
                     page.nextToken().isEmpty() ? null : page.nextToken());
         }

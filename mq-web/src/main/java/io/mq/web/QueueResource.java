@@ -1,10 +1,12 @@
 package io.mq.web;
 
+import io.mq.core.config.Configuration;
+import io.mq.core.config.LimitSettings;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.FailureFilter;
-import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.Parcel;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
@@ -43,13 +45,17 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The messages of one topic as one group has them. A request that waits for a message holds no thread. */
 @Path("topics/{topic}/groups/{group}")
@@ -59,15 +65,18 @@ public class QueueResource {
 
     static final String EXPLAIN = "explain";
 
-    /** So many results fit a socket's buffer. With more, a client that does not read would hold up the journal's thread. */
-    private static final int RESULTS_AT_ONCE_MAX = 32;
-
     private static final DeliveryState[] LISTED = {
         DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED, DeliveryState.DEAD
     };
 
     @Inject
     private Session session;
+
+    @Inject
+    private Answers answers;
+
+    @Inject
+    private Configuration configuration;
 
     @POST
     @Path("receive")
@@ -81,16 +90,27 @@ public class QueueResource {
                 topic,
                 group,
                 Objects.requireNonNullElse(asked.consumerId(), ""),
-                http.getRemoteAddr(),
+                HttpDoor.originOf(http).address(),
                 Optional.ofNullable(asked.lease()));
         Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
-        return session.queues()
-                .receive(
-                        request,
-                        Objects.requireNonNullElse(asked.max(), 1),
-                        Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO))
-                .thenCompose(parcel ->
-                        Answers.apart(parcel.open(), messages -> Received.of(messages, parcel.lease(), encoding)));
+        Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
+        answers.exchange().beginLongPoll(wait);
+        return answers.after(session.queues().receive(request, Objects.requireNonNullElse(asked.max(), 1), wait))
+                .thenCompose(parcel -> send(parcel, encoding));
+    }
+
+    /** Reads leased messages once there is memory for them. Without it they go back, which costs them no attempt. */
+    private CompletionStage<Received> send(Parcel parcel, Encoding encoding) {
+        return answers.exchange()
+                .awaitResponseMemory(parcel.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * parcel.count())
+                .whenComplete((granted, refusal) -> {
+                    if (refusal != null) {
+                        parcel.release();
+                    }
+                })
+                .thenCompose(granted -> answers.after(parcel.open()))
+                .thenCompose(
+                        messages -> answers.sendJson(encoding, body -> Received.of(messages, parcel.lease(), body)));
     }
 
     @POST
@@ -99,10 +119,8 @@ public class QueueResource {
     public CompletionStage<Settled> settle(
             @PathParam("topic") String topic, @PathParam("group") String group, Settle asked) {
         List<Settlement> settlements = asked.toSettlements();
-        CompletionStage<Settled> settled = session.queues()
-                .settle(topic, group, settlements)
-                .thenApply(results -> Settled.of(settlements, results));
-        return settlements.size() <= RESULTS_AT_ONCE_MAX ? settled : Answers.apart(settled, Function.identity());
+        return answers.of(
+                session.queues().settle(topic, group, settlements), results -> Settled.of(settlements, results));
     }
 
     @GET
@@ -112,9 +130,7 @@ public class QueueResource {
             @PathParam("group") String group,
             @QueryParam("partition") @DefaultValue("0") Integer partition,
             @QueryParam("offset") @Required Long offset) {
-        return session.queues()
-                .explain(topic, group, new MessagePlace(partition, offset))
-                .thenApply(Explained::of);
+        return answers.of(session.queues().explain(topic, group, new MessagePlace(partition, offset)), Explained::of);
     }
 
     @GET
@@ -129,23 +145,27 @@ public class QueueResource {
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
             @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
-        CompletionStage<Listing> listed = session.queues()
-                .list(
-                        topic,
-                        group,
-                        new Listing.Request(
-                                Words.read("state", state, LISTED),
-                                search,
-                                DeadLetterJson.filter(cause, reason),
-                                pageSize,
-                                pageToken));
-        return Answers.apart(listed, page -> QueuedMessageList.of(page, encoding));
+        QueueSession queues = session.queues();
+        Listing.Request request = new Listing.Request(
+                Words.read("state", state, LISTED), search, DeadLetterJson.filter(cause, reason), pageSize, pageToken);
+        return loadPage(() -> queues.list(topic, group, request))
+                .thenCompose(page -> answers.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
+    }
+
+    private CompletableFuture<Listing> loadPage(Supplier<CompletionStage<Listing>> page) {
+        return answers.loadAndMeasure(
+                page,
+                listing -> listing.messages().stream()
+                        .flatMap(listed ->
+                                Stream.concat(Stream.of(listed.message().record()), listed.original().stream()))
+                        .mapToLong(MessageJson::heapBytes)
+                        .sum());
     }
 
     @GET
     @Path("export")
     @Produces(Export.MEDIA_TYPE)
-    public Response export(
+    public CompletionStage<Response> export(
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state,
@@ -156,15 +176,12 @@ public class QueueResource {
         QueueSession queues = session.queues();
         DeliveryState wanted = Words.read("state", state, LISTED);
         FailureFilter failure = DeadLetterJson.filter(cause, reason);
-        return Response.ok(
-                        new Export(
-                                token -> queues.list(
-                                        topic,
-                                        group,
-                                        new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token)),
-                                encoding),
-                        Export.MEDIA_TYPE)
-                .build();
+        return Export.send(
+                answers,
+                token -> loadPage(() -> queues.list(
+                                topic, group, new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token))
+                        .orTimeout(Export.PATIENCE.toSeconds(), TimeUnit.SECONDS)),
+                encoding);
     }
 
     @PATCH
@@ -180,15 +197,20 @@ public class QueueResource {
             throw Field.invalid("payload", "or headers or removeHeaders must be there");
         }
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
-        CompletionStage<ListedMessage> changed = session.queues()
-                .edit(
-                        topic,
-                        group,
-                        new MessagePlace(partition, offset),
-                        Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text)),
-                        edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
-                        edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()));
-        return Answers.apart(changed, edited -> QueuedMessage.of(edited, encoding));
+        Optional<ByteBuffer> payload =
+                Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
+        // The response has the edited and the original message. Their size is known only when it is too late to refuse.
+        return answers.exchange()
+                .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))
+                .thenCompose(granted -> answers.after(session.queues()
+                        .edit(
+                                topic,
+                                group,
+                                new MessagePlace(partition, offset),
+                                payload,
+                                edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
+                                edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()))))
+                .thenCompose(edited -> answers.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
     }
 
     @POST
@@ -196,9 +218,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> free(
             @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return session.queues()
-                .free(topic, group, Place.read(selection.messages()))
-                .thenApply(Changed::new);
+        return answers.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::new);
     }
 
     @POST
@@ -206,9 +226,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> skip(
             @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return session.queues()
-                .skip(topic, group, Place.read(selection.messages()))
-                .thenApply(Changed::new);
+        return answers.of(session.queues().skip(topic, group, Place.read(selection.messages())), Changed::new);
     }
 
     @GET
@@ -217,7 +235,7 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state) {
-        return Answers.apart(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
+        return answers.of(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
     }
 
     @POST
@@ -225,7 +243,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> discard(
             @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
-        return session.queues().discard(topic, group, asked.toRequest()).thenApply(Changed::new);
+        return answers.of(session.queues().discard(topic, group, asked.toRequest()), Changed::new);
     }
 
     @POST
@@ -236,21 +254,18 @@ public class QueueResource {
         RedriveRequest request = asked.toRequest();
         FailureFilter failure = DeadLetterJson.filter(asked.cause(), asked.reason());
         if (failure.equals(FailureFilter.ANY)) {
-            return session.queues().redrive(topic, group, request).thenApply(RedriveJob::of);
+            return answers.of(session.queues().redrive(topic, group, request), RedriveJob::of);
         }
         if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
             throw Field.invalid("reason", "and cause pick the messages of a start; leave out messages and action");
         }
-        return session.queues()
-                .redrive(topic, group, failure, request.perSecond())
-                .thenApply(RedriveJob::of);
+        return answers.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
     }
 
     @GET
     @Path("redrive")
     public CompletionStage<RedriveJob> showRedrive(@PathParam("topic") String topic, @PathParam("group") String group) {
-        return session.queues()
-                .redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW))
-                .thenApply(RedriveJob::of);
+        return answers.of(
+                session.queues().redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW)), RedriveJob::of);
     }
 }

@@ -20,8 +20,8 @@ final class SearchJson {
             Map<String, String> headers,
             int payloadBytes,
             boolean truncated) {
-        static FoundMessage of(Findings.Hit hit, Encoding encoding) {
-            MessageJson.Content content = MessageJson.Content.of(hit.record(), encoding);
+        static FoundMessage of(Findings.Hit hit, MessageBody body) {
+            MessageJson.Content content = MessageJson.Content.of(hit.record(), body);
             return new FoundMessage(
                     hit.place().log().partition(),
                     hit.place().offset(),
@@ -41,10 +41,10 @@ final class SearchJson {
      */
     public record FoundMessages(
             List<FoundMessage> messages, long scanned, long remaining, Long unsearched, String cursor) {
-        static FoundMessages of(Findings findings, Encoding encoding) {
+        static FoundMessages of(Findings findings, MessageBody body) {
             return new FoundMessages(
                     findings.hits().stream()
-                            .map(hit -> FoundMessage.of(hit, encoding))
+                            .map(hit -> FoundMessage.of(hit, body))
                             .toList(),
                     findings.scanned(),
                     findings.remaining(),

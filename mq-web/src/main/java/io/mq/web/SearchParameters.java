@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** What both a search and a tail take. */
 public class SearchParameters {
@@ -67,7 +68,13 @@ public class SearchParameters {
                 cursor);
     }
 
-    CompletionStage<FoundMessages> answer(CompletionStage<Findings> findings) {
-        return Answers.apart(findings, found -> FoundMessages.of(found, encoding));
+    /** @param search may run twice, if there is no memory for its first result */
+    CompletionStage<FoundMessages> answer(Answers answers, Supplier<CompletionStage<Findings>> search) {
+        return answers.loadAndMeasure(
+                        search,
+                        found -> found.hits().stream()
+                                .mapToLong(hit -> MessageJson.heapBytes(hit.record()))
+                                .sum())
+                .thenCompose(found -> answers.sendJson(encoding, body -> FoundMessages.of(found, body)));
     }
 }

@@ -1,6 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.search.Direction;
+import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import io.mq.core.session.Session;
 import io.mq.web.SearchJson.FoundMessages;
@@ -28,6 +29,9 @@ public class SearchResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @FreeParameters(PublishResource.HEADER_PARAMETER)
     public CompletionStage<FoundMessages> search(
@@ -43,10 +47,13 @@ public class SearchResource {
                 Optional.ofNullable(until),
                 Optional.ofNullable(fromOffset),
                 Optional.ofNullable(toOffset));
-        return asked.answer(session.watch()
-                .search(
-                        asked.toQuery(topic),
-                        window,
-                        Words.read("order", order.isEmpty() ? "newest" : order, Direction.values())));
+        Query query = asked.toQuery(topic);
+        return asked.answer(
+                answers,
+                () -> session.watch()
+                        .search(
+                                query,
+                                window,
+                                Words.read("order", order.isEmpty() ? "newest" : order, Direction.values())));
     }
 }

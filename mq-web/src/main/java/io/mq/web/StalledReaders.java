@@ -5,8 +5,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.http.Protocol;
 import org.glassfish.grizzly.http.server.HttpServerFilter;
@@ -15,14 +13,11 @@ import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
- * Has the HTTP server close an {@link EventStream} whose client takes nothing more. Events are so small that the usual
- * buffers of kernel and server would take those of hours, and no write would wait.
+ * Makes it visible when the client of an {@link EventStream} takes nothing more. Events are so small that the kernel's usual
+ * send buffer would take those of hours.
  */
 final class StalledReaders extends HttpServerProbe.Adapter {
     private static final Logger LOG = System.getLogger(StalledReaders.class.getName());
-
-    /** Longer than a few lost packets hold a connection up. */
-    private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
     /** An event or two. */
     private static final int SEND_BUFFER_BYTES = 2048;
@@ -33,8 +28,7 @@ final class StalledReaders extends HttpServerProbe.Adapter {
         if (!request.getRequestURI().startsWith("/api/v1/events") || !(connection instanceof NIOConnection socket)) {
             return;
         }
-        socket.setWriteTimeout(STALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        // HTTP/2 shares its connection, and has a write wait by the window of its stream.
+        // HTTP/2 shares its connection, and shows a stall in the window of its stream.
         if (!isHttp2(request)) {
             shrinkBuffers(socket);
             // Other answers would crawl through them.
@@ -48,7 +42,6 @@ final class StalledReaders extends HttpServerProbe.Adapter {
     }
 
     private static void shrinkBuffers(NIOConnection socket) {
-        socket.setMaxAsyncWriteQueueSize(1);
         try {
             ((SocketChannel) socket.getChannel()).setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
         } catch (IOException e) {

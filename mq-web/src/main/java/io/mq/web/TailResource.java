@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import io.mq.core.search.Query;
 import io.mq.core.session.Session;
 import io.mq.web.SearchJson.FoundMessages;
 import io.mq.web.request.FreeParameters;
@@ -16,6 +17,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Follows the ends of all partitions of a topic. A request that waits holds no thread. */
 @Path("topics/{topic}/tail")
@@ -25,6 +27,9 @@ public class TailResource {
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @GET
     @FreeParameters(PublishResource.HEADER_PARAMETER)
     public CompletionStage<FoundMessages> tail(
@@ -32,6 +37,14 @@ public class TailResource {
             @QueryParam("last") @DefaultValue("0") @Within(min = 0, max = 1000) Integer last,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = 30_000) Duration wait,
             @BeanParam SearchParameters asked) {
-        return asked.answer(session.watch().tail(asked.toQuery(topic), last, wait));
+        Query query = asked.toQuery(topic);
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return asked.answer(answers, () -> {
+            // Such a tail begins at the topic's end, so a second one would silently miss what the first one found.
+            if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
+                throw answers.noMemory();
+            }
+            return session.watch().tail(query, last, wait);
+        });
     }
 }

@@ -4,10 +4,14 @@ import io.mq.core.tls.ServerTls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.glassfish.grizzly.Buffer;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.filterchain.Filter;
@@ -52,6 +56,20 @@ final class TlsFilter extends SSLBaseFilter {
         chain.add(1, new TlsFilter(tls, tls.context()));
         // TLS agrees on no HTTP/2: that of Payara loses requests where a browser sends many at once.
         transport.setProcessor(chain.build());
+    }
+
+    /** The chain that the client has presented, its own certificate first; empty for none. */
+    static List<X509Certificate> clientCertificates(Connection<?> connection) {
+        SSLEngine engine = SSLUtils.getSSLEngine(connection);
+        try {
+            return engine == null
+                    ? List.of()
+                    : Stream.of(engine.getSession().getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
     }
 
     /** Grizzly would have TLS begin before it is known whether it does. */

@@ -12,6 +12,7 @@ import io.mq.web.TopicJson.TopicSettings;
 import io.mq.web.TopicJson.TopicSummary;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -24,6 +25,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriBuilder;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
@@ -48,37 +50,49 @@ public class TopicsResource {
             "lag", TopicSummary::lag,
             "dead", TopicSummary::dead);
 
+    private static final Object DESCRIBING = new Object();
+
     @Inject
     private Session session;
 
+    @Inject
+    private Answers answers;
+
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
-    public CompletionStage<Response> create(CreateTopic request, @Context UriInfo uri) {
+    public CompletionStage<Response> create(
+            CreateTopic request, @Context UriInfo uri, @Context HttpServletRequest http) {
         String name = request.name();
         int partitions = request.partitions() == null ? 0 : request.partitions();
-        return session.createTopic(name, partitions, TopicSettings.read(request.config()))
-                .thenApply(created -> {
-                    Response.ResponseBuilder response = created.isNew()
-                            ? Response.created(
-                                    uri.getAbsolutePathBuilder().path(name).build())
-                            : Response.ok();
-                    return response.entity(TopicDetails.of(session.describeTopic(created.topic())))
-                            .build();
-                });
+        String topics = HttpDoor.originOf(http).external(uri.getAbsolutePath());
+        return answers.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
+            Response.ResponseBuilder response = created.isNew()
+                    ? Response.created(UriBuilder.fromUri(topics).path(name).build())
+                    : Response.ok();
+            return response.entity(TopicDetails.of(session.describeTopic(created.topic())))
+                    .build();
+        });
     }
 
     @GET
     @CaughtUp
     public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
-        List<Gauges.TopicReading> topics = session.topics().stream()
-                .filter(each -> asked.admits(each.topic().name()))
-                .map(TopicDescription::reading)
-                .toList();
-        return Answers.apart(session.watch().sample(), sample -> {
+        List<Gauges.TopicReading> topics = readings(asked);
+        return answers.of(session.watch().sample(), sample -> {
             Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
             return new TopicList(
                     page.items(), topics.size(), Words.given(page.nextToken()).orElse(null));
         });
+    }
+
+    /** One request at a time, because the descriptions of all partitions may take megabytes. */
+    private List<Gauges.TopicReading> readings(ListParameters asked) {
+        synchronized (DESCRIBING) {
+            return session.topics().stream()
+                    .filter(each -> asked.admits(each.topic().name()))
+                    .map(TopicDescription::reading)
+                    .toList();
+        }
     }
 
     @GET
@@ -86,7 +100,7 @@ public class TopicsResource {
     @Path("{topic}")
     public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
         TopicDescription description = session.describeTopic(topic);
-        return Answers.apart(
+        return answers.of(
                 session.watch().sample(),
                 sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
     }
@@ -96,29 +110,31 @@ public class TopicsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<TopicDetails> alter(@PathParam("topic") String topic, AlterTopic request) {
         int partitions = request.partitions() == null ? 0 : request.partitions();
-        return session.alterTopic(topic, partitions, TopicSettings.read(request.config()))
-                .thenApply(altered -> TopicDetails.of(session.describeTopic(altered)));
+        return answers.of(
+                session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
+                altered -> TopicDetails.of(session.describeTopic(altered)));
     }
 
     @DELETE
     @Path("{topic}")
     public CompletionStage<Response> delete(@PathParam("topic") String topic) {
-        return session.deleteTopic(topic)
-                .thenApply(deleted -> Response.noContent().build());
+        return answers.of(
+                session.deleteTopic(topic), deleted -> Response.noContent().build());
     }
 
     @DELETE
     @Path("{topic}/scheduled/{scheduleId}")
     public CompletionStage<Response> cancelScheduled(
             @PathParam("topic") String topic, @PathParam("scheduleId") String scheduleId) {
-        return session.cancelScheduled(topic, scheduleId)
-                .thenApply(cancelled -> Response.noContent().build());
+        return answers.of(
+                session.cancelScheduled(topic, scheduleId),
+                cancelled -> Response.noContent().build());
     }
 
     @POST
     @Path("{topic}/shred")
     @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
     public CompletionStage<ShreddedTopic> shred(@PathParam("topic") String topic) {
-        return session.shredTopic(topic).thenApply(ShreddedTopic::of);
+        return answers.of(session.shredTopic(topic), ShreddedTopic::of);
     }
 }

@@ -35,10 +35,10 @@ final class WorkJson {
 
     public record Received(List<ReceivedMessage> messages, String lease) {
 
-        static Received of(List<LeasedMessage> messages, Duration lease, Encoding encoding) {
+        static Received of(List<LeasedMessage> messages, Duration lease, MessageBody body) {
             return new Received(
                     messages.stream()
-                            .map(leased -> ReceivedMessage.of(leased, encoding))
+                            .map(leased -> ReceivedMessage.of(leased, body))
                             .toList(),
                     DurationText.format(lease));
         }
@@ -55,9 +55,9 @@ final class WorkJson {
             String payload,
             Map<String, String> headers) {
 
-        static ReceivedMessage of(LeasedMessage leased, Encoding encoding) {
+        static ReceivedMessage of(LeasedMessage leased, MessageBody body) {
             QueuedRecord message = leased.message();
-            Content content = Content.of(message.record(), encoding);
+            Content content = Content.of(message.record(), body);
             return new ReceivedMessage(
                     leased.token(),
                     leased.attempt(),

@@ -145,7 +145,7 @@ class LeaderRequestsTest {
         Answer answer = get(requests.send(get("/x"), leadership));
 
         assertThat(answer.status()).isEqualTo(418);
-        assertThat(answer.body()).hasContent("{\"reason\":\"X\"}");
+        assertThat(BodySources.text(answer.body())).isEqualTo("{\"reason\":\"X\"}");
         assertThat(answer.headers())
                 .hasEntrySatisfying("retry-after", values -> assertThat(values).containsExactly("3"));
         assertThat(answer.headers())

@@ -6,10 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.queue.Listing;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -114,14 +112,12 @@ class QueueRequestsTest extends RequestsThroughFollower {
     @Test
     void exportWaitsWhereThatHelpsAndElseSaysThatItBrokeOff() throws IOException {
         Iterator<CompletableFuture<Listing>> pages = List.<CompletableFuture<Listing>>of(
-                        CompletableFuture.completedFuture(new Listing(List.of(), "0-1")),
                         CompletableFuture.failedFuture(
                                 BrokerException.of(Reason.BROKER_BUSY, "later").retryAfter(Duration.ZERO)),
                         CompletableFuture.failedFuture(BrokerException.of(Reason.TOPIC_NOT_FOUND, "gone")))
                 .iterator();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new Export(token -> pages.next(), Encoding.UTF8).write(out);
-        assertThat(out.toString(StandardCharsets.UTF_8))
+        Export export = new Export(new Listing(List.of(), "0-1"), token -> pages.next(), Encoding.UTF8, Runnable::run);
+        assertThat(BodySources.text(export))
                 .startsWith("{\"error\":")
                 .contains("TOPIC_NOT_FOUND")
                 .hasLineCount(1);

@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.BrokerListener;
@@ -16,25 +18,32 @@ import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.transport.ExchangeFilter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.ApplicationPath;
+import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.Application;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.glassfish.grizzly.http.server.HttpServer;
 import org.glassfish.grizzly.http.server.NetworkListener;
 import org.glassfish.grizzly.servlet.FilterRegistration;
 import org.glassfish.grizzly.servlet.ServletRegistration;
 import org.glassfish.grizzly.servlet.WebappContext;
+import org.glassfish.grizzly.strategies.WorkerThreadIOStrategy;
+import org.glassfish.grizzly.threadpool.ThreadPoolConfig;
 import org.glassfish.jersey.internal.inject.AbstractBinder;
 import org.glassfish.jersey.process.internal.RequestScoped;
 import org.glassfish.jersey.server.ResourceConfig;
@@ -43,7 +52,14 @@ import org.glassfish.jersey.servlet.ServletContainer;
 /** The REST interface over a real broker on the real disk, in the HTTP server and the JAX-RS that Payara Micro has. */
 final class WebFixture implements AutoCloseable {
 
+    private static final String WORKERS = "http-worker";
+
     private final Broker broker;
+    private final ExchangeFilter exchanges;
+
+    /** Responses that JAX-RS handled on another thread than one of the HTTP server's. */
+    private final Set<String> foreignThreads = ConcurrentHashMap.newKeySet();
+
     private final HttpServer server = new HttpServer();
     private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
 
@@ -53,13 +69,17 @@ final class WebFixture implements AutoCloseable {
 
     /** @param signIn who has to */
     WebFixture(Path directory, Leadership leadership, String signIn) throws IOException {
-        Map<String, String> settings = Map.of(
+        this(directory, leadership, Map.of("mq.access.sign-in", signIn));
+    }
+
+    WebFixture(Path directory, Leadership leadership, Map<String, String> more) throws IOException {
+        Map<String, String> settings = new HashMap<>(Map.of(
                 "mq.data-dir", directory.toString(),
                 "mq.journal.file-bytes", "4MiB",
                 "mq.limits.message-bytes-max", "100000",
                 "mq.limits.in-flight-bytes-max", "1MiB",
-                "mq.storage.free-bytes-min", "0",
-                "mq.access.sign-in", signIn);
+                "mq.storage.free-bytes-min", "0"));
+        settings.putAll(more);
         Configuration configuration =
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
@@ -89,11 +109,13 @@ final class WebFixture implements AutoCloseable {
                 bind(NodeTls.NONE).to(NodeTls.class);
                 bind(new PrometheusRegistry()).to(PrometheusRegistry.class);
                 bindAsContract(LeaderRequestsBean.class).in(Singleton.class);
+                bindFactory(AnswersOfRequest.class).to(Answers.class).in(RequestScoped.class);
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
             }
         };
+        HttpDoor door = new HttpDoor(sessions);
         WebappContext context = new WebappContext("mq");
-        FilterRegistration front = context.addFilter("front", new FrontFilter(new HttpDoor(sessions)));
+        FilterRegistration front = context.addFilter("front", new FrontFilter(door));
         front.setAsyncSupported(true);
         front.addMappingForUrlPatterns(EnumSet.of(DispatcherType.REQUEST), "/*");
         serve(context, new ApiApplication(), beans);
@@ -104,6 +126,12 @@ final class WebFixture implements AutoCloseable {
         server.getServerConfiguration().setAllowPayloadForUndefinedHttpMethods(true);
         listener.setUriEncoding("ISO-8859-1");
         listener.setMaxHttpHeaderSize(1 << 18);
+        listener.getTransport().setIOStrategy(WorkerThreadIOStrategy.getInstance());
+        listener.getTransport()
+                .setWorkerThreadPoolConfig(ThreadPoolConfig.defaultConfig()
+                        .setPoolName(WORKERS)
+                        .setCorePoolSize(4)
+                        .setMaxPoolSize(4));
         server.addListener(listener);
         // As HttpServerListener does it.
         server.getServerConfiguration()
@@ -111,6 +139,7 @@ final class WebFixture implements AutoCloseable {
                 .getWebServerConfig()
                 .addProbes(new BarePercent(), new UnusedUpgrade(), new StalledReaders());
         server.start();
+        exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, door::checkEarly);
     }
 
     /** As {@link HttpDoor#session} does it where there is CDI. */
@@ -125,8 +154,28 @@ final class WebFixture implements AutoCloseable {
         }
     }
 
-    private static void serve(WebappContext context, Application application, AbstractBinder beans) {
-        ResourceConfig config = ResourceConfig.forApplication(application).register(beans);
+    private static final class AnswersOfRequest implements Supplier<Answers> {
+
+        @Inject
+        private HttpServletRequest request;
+
+        @Override
+        public Answers get() {
+            return new HttpDoor().answers(request);
+        }
+    }
+
+    private void serve(WebappContext context, Application application, AbstractBinder beans) {
+        ResourceConfig config = ResourceConfig.forApplication(application)
+                .register(beans)
+                .register(
+                        (ContainerResponseFilter) (request, response) -> {
+                            if (!Thread.currentThread().getName().startsWith(WORKERS)) {
+                                foreignThreads.add(request.getUriInfo().getPath() + " on "
+                                        + Thread.currentThread().getName());
+                            }
+                        },
+                        ContainerResponseFilter.class);
         String path =
                 application.getClass().getAnnotation(ApplicationPath.class).value();
         ServletRegistration servlet = context.addServlet(path, new ServletContainer(config));
@@ -147,13 +196,22 @@ final class WebFixture implements AutoCloseable {
         return broker;
     }
 
+    /** Lets ten seconds pass for the clients that the node waits for. */
+    void passTenSeconds() {
+        for (int tick = 0; tick < 40; tick++) {
+            exchanges.check();
+        }
+    }
+
     InetSocketAddress address() {
         return new InetSocketAddress("127.0.0.1", listener.getPort());
     }
 
     @Override
     public void close() throws IOException {
+        exchanges.close();
         server.shutdownNow();
         broker.close();
+        assertThat(foreignThreads).isEmpty();
     }
 }

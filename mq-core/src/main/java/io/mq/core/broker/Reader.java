@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * Reads messages on request, for callers that hold no subscription. The disk is read on the delivery threads, which
@@ -70,17 +71,34 @@ public final class Reader {
      */
     public CompletableFuture<Fetched> fetch(
             String topicName, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
+        return fetch(topicName, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
+    }
+
+    /**
+     * Reads within the caller's memory budget.
+     *
+     * @param memory is asked, before more is loaded, whether the call may hold so many bytes in total. If not, the
+     *     answer ends early, or fails with {@link Reason#BROKER_BUSY} if it has no message yet. It is told 0 when a step keeps nothing
+     */
+    public CompletableFuture<Fetched> fetch(
+            String topicName,
+            int partition,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            Duration wait,
+            LongPredicate memory) {
         return read(
                 topicName,
                 partition,
                 offset,
                 wait,
-                (topic, id, log, from) -> messages(topic, id, log, from.orElse(offset), messagesMax, bytesMax));
+                (topic, id, log, from) -> messages(topic, id, log, from.orElse(offset), messagesMax, bytesMax, memory));
     }
 
     /** Like {@link #fetch}, from the oldest message that is kept. */
     public CompletableFuture<Fetched> fetchOldest(
-            String topicName, int partition, int messagesMax, int bytesMax, Duration wait) {
+            String topicName, int partition, int messagesMax, int bytesMax, Duration wait, LongPredicate memory) {
         // A first step finds the start, at which the next one may wait.
         return read(
                 topicName,
@@ -89,7 +107,7 @@ public final class Reader {
                 wait,
                 (topic, id, log, from) -> from.isEmpty()
                         ? new Step<Fetched>(null, log.start())
-                        : messages(topic, id, log, from.get(), messagesMax, bytesMax));
+                        : messages(topic, id, log, from.get(), messagesMax, bytesMax, memory));
     }
 
     /**
@@ -128,7 +146,8 @@ public final class Reader {
                         log,
                         resumed.isPresent() ? resumed.get() : Math.max(log.start(), from.resolve(log)),
                         messagesMax,
-                        bytesMax));
+                        bytesMax,
+                        bytes -> true));
     }
 
     /** Lets nobody wait for a first message any more: who does is answered with what there is. */
@@ -240,16 +259,51 @@ public final class Reader {
     }
 
     private Step<Fetched> messages(
-            Topic topic, PartitionId id, SegmentLog log, long offset, int messagesMax, int bytesMax)
+            Topic topic,
+            PartitionId id,
+            SegmentLog log,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            LongPredicate memory)
             throws IOException, OffsetOutOfRangeException {
         List<Fetched.Message> messages = new ArrayList<>();
+        try {
+            return gather(topic, id, log, offset, messagesMax, bytesMax, new FetchMemory(memory), messages);
+        } catch (BrokerException e) {
+            if (e.reason() != Reason.BROKER_BUSY || messages.isEmpty()) {
+                throw e;
+            }
+            return new Step<>(
+                    new Fetched(topic, id, log.start(), log.end(), messages),
+                    messages.get(messages.size() - 1).offset() + 1);
+        } finally {
+            if (messages.isEmpty()) {
+                var unused = memory.test(0);
+            }
+        }
+    }
+
+    private Step<Fetched> gather(
+            Topic topic,
+            PartitionId id,
+            SegmentLog log,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            FetchMemory memory,
+            List<Fetched.Message> messages)
+            throws IOException, OffsetOutOfRangeException {
         LogCursor cursor = new LogCursor(offset);
         Sieve sieve = sieve(topic);
         long bytes = 0;
         long leftOutBytes = 0;
-        LogSlice slice = context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax));
+        LogSlice slice =
+                context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax), memory::allocate, false);
         while (!slice.isEmpty() && leftOutBytes < READ_BYTES) {
-            for (RecordBatch batch : opened(id, log, slice).batches()) {
+            for (RecordBatch batch :
+                    context.opener().open(id, log, slice, memory::allocate).batches()) {
+                memory.decompress(batch);
                 int first = (int) (cursor.nextOffset() - batch.baseOffset());
                 List<ByteBuffer> records = BatchRecords.of(topic, id, batch);
                 if (records.isEmpty()) {
@@ -266,7 +320,7 @@ public final class Reader {
                         return new Step<>(
                                 new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
                     }
-                    message.ifPresent(messages::add);
+                    message.map(memory::keep).ifPresent(messages::add);
                 }
                 cursor.moveTo(batch.nextOffset());
             }
@@ -276,7 +330,7 @@ public final class Reader {
             if (messages.size() == messagesMax) {
                 break;
             }
-            slice = context.batches().read(id, log, cursor, READ_BYTES);
+            slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
         }
         // Whoever is given nothing goes on at this end, so it must not count what has come since the read.
         long end = messages.isEmpty() ? offset : log.end();

@@ -52,6 +52,14 @@ public final class AccessSettings {
             "How much is kept, in audit/ in the data directory, of who has changed something and who was refused, where"
                     + " anybody signs in; 0 for nothing.");
 
+    public static final Setting<TrustedProxies> TRUSTED_PROXIES = GROUP.add(
+            "mq.access.trusted-proxies",
+            "addresses",
+            "",
+            "IP addresses and CIDR ranges, separated by commas",
+            "The reverse proxies whose Forwarded and X-Forwarded-* headers name the client and the URL that it used.",
+            TrustedProxies::parse);
+
     private AccessSettings() {}
 
     private static String oneOf(String text, String... names) {

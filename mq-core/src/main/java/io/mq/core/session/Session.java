@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -338,13 +339,25 @@ public final class Session {
 
     public CompletableFuture<Fetched> fetch(
             String topic, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
-        return read(topic, () -> broker.reader().fetch(topic, partition, offset, messagesMax, bytesMax, wait))
+        return fetch(topic, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
+    }
+
+    /** @param memory the caller's budget, as {@link io.mq.core.broker.Reader} asks it */
+    public CompletableFuture<Fetched> fetch(
+            String topic,
+            int partition,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            Duration wait,
+            LongPredicate memory) {
+        return read(topic, () -> broker.reader().fetch(topic, partition, offset, messagesMax, bytesMax, wait, memory))
                 .whenComplete(this::count);
     }
 
     public CompletableFuture<Fetched> fetchOldest(
-            String topic, int partition, int messagesMax, int bytesMax, Duration wait) {
-        return read(topic, () -> broker.reader().fetchOldest(topic, partition, messagesMax, bytesMax, wait))
+            String topic, int partition, int messagesMax, int bytesMax, Duration wait, LongPredicate memory) {
+        return read(topic, () -> broker.reader().fetchOldest(topic, partition, messagesMax, bytesMax, wait, memory))
                 .whenComplete(this::count);
     }
 

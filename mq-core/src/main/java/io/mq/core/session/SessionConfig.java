@@ -3,13 +3,15 @@ package io.mq.core.session;
 import io.mq.core.access.SignIn;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.TrustedProxies;
 
 /** Who has to sign in, and how names are found. */
-public record SessionConfig(SignIn signIn, CertificateUsers certificateUsers) {
+public record SessionConfig(SignIn signIn, CertificateUsers certificateUsers, TrustedProxies proxies) {
 
     public static SessionConfig from(Configuration configuration) {
         return new SessionConfig(
                 configuration.get(AccessSettings.SIGN_IN),
-                CertificateUsers.valueOf(configuration.get(AccessSettings.CERTIFICATE_USER)));
+                CertificateUsers.valueOf(configuration.get(AccessSettings.CERTIFICATE_USER)),
+                configuration.get(AccessSettings.TRUSTED_PROXIES));
     }
 }

@@ -7,6 +7,7 @@ import io.mq.core.access.Caller;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
+import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -40,6 +41,7 @@ public final class Sessions {
     private final Broker broker;
     private final SignIn mode;
     private final CertificateUsers certificateUsers;
+    private final TrustedProxies proxies;
     private final Predicate<List<X509Certificate>> isNode;
     private final OtherUsers others;
     private final AccessPolicy policy;
@@ -74,6 +76,7 @@ public final class Sessions {
         this.broker = broker;
         this.mode = config.signIn();
         this.certificateUsers = config.certificateUsers();
+        this.proxies = config.proxies();
         this.isNode = isNode;
         this.others = others;
         this.policy = broker.accessEntries().policy();
@@ -94,6 +97,10 @@ public final class Sessions {
 
     SignIn mode() {
         return mode;
+    }
+
+    public TrustedProxies proxies() {
+        return proxies;
     }
 
     public SignInFigures figures() {

@@ -71,6 +71,24 @@ class FetchTest {
     }
 
     @Test
+    void fetchEndsEarlyOrIsRefusedWhereItsMemoryBudgetEnds() {
+        for (int i = 0; i < 3; i++) {
+            fixture.publish("t", "x".repeat(200_000));
+        }
+        Reader reader = fixture.broker().reader();
+
+        assertThat(reader.fetch("t", 0, 0, 10, 1 << 20, LONG, bytes -> bytes < 600_000)
+                        .join()
+                        .messages())
+                .extracting(Fetched.Message::offset)
+                .startsWith(0L)
+                .hasSizeLessThan(3);
+        assertThat(refusal(reader.fetch("t", 0, 0, 10, 1 << 20, LONG, bytes -> bytes < 200_000))
+                        .reason())
+                .isEqualTo(Reason.BROKER_BUSY);
+    }
+
+    @Test
     void noMoreMessagesAreFetchedThanAskedFor() {
         publish(10);
         assertThat(BrokerFixture.payloads(fetch(2, 3, 100_000, Duration.ZERO).join()))
@@ -122,7 +140,8 @@ class FetchTest {
         await().until(() ->
                 fixture.broker().topics().describe("t").partitions().get(0).start() == 3);
 
-        CompletableFuture<Fetched> waiting = fixture.broker().reader().fetchOldest("t", 0, 10, 1000, LONG);
+        CompletableFuture<Fetched> waiting =
+                fixture.broker().reader().fetchOldest("t", 0, 10, 1000, LONG, bytes -> true);
         fixture.publish("t", "m3");
 
         assertThat(BrokerFixture.payloads(waiting.join())).containsExactly("m3");

@@ -36,7 +36,7 @@ class RevocationTest extends SessionFixture {
     private List<CompletableFuture<?>> waitingCalls() {
         return List.of(
                 bob.fetch("news", 0, 0, 1, 1 << 20, WAIT),
-                bob.fetchOldest("news", 0, 1, 1 << 20, WAIT),
+                bob.fetchOldest("news", 0, 1, 1 << 20, WAIT, bytes -> true),
                 bob.fetchBatches("news", 0, 0, 1 << 20, WAIT),
                 bob.queues().receive(work("news"), 1, WAIT));
     }

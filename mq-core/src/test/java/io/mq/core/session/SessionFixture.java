@@ -12,6 +12,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -52,7 +53,7 @@ abstract class SessionFixture {
     void openSessions() {
         sessions = new Sessions(
                 fixture.broker(),
-                new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME),
+                new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
                 chain -> !chain.isEmpty(),
                 OtherUsers.NONE,
                 Audit.NONE,

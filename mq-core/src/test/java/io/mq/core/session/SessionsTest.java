@@ -20,6 +20,7 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SeekRequest;
 import io.mq.core.broker.StuckReaders;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.config.TrustedProxies;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -102,7 +103,7 @@ class SessionsTest {
     private Sessions sessions(SignIn mode, OtherUsers others) {
         return new Sessions(
                 fixture.broker(),
-                new SessionConfig(mode, CertificateUsers.COMMON_NAME),
+                new SessionConfig(mode, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
                 chain -> !chain.isEmpty(),
                 others,
                 new KeptAudit(),

@@ -20,7 +20,7 @@ public final class BrowserRules {
     /** With trusted types and no way to make one, a browser refuses to turn any text into markup or script. */
     private static final String OWN_FILES = NOTHING
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
-            + "; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+            + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private static final Pattern IMPORT_MAP = Pattern.compile("(?s)<script type=\"importmap\">(.*?)</script>");
 

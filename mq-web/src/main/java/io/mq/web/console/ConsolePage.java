@@ -1,5 +1,6 @@
 package io.mq.web.console;
 
+import io.mq.core.config.RequestOrigin;
 import jakarta.servlet.annotation.WebServlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -7,6 +8,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -48,12 +50,22 @@ public class ConsolePage extends HttpServlet {
         }
     }
 
+    /** Relative links alone fail where a proxy serves the page at its prefix without a slash, such as {@code /mq}. */
+    private ConsoleFile index(HttpServletRequest request) throws IOException {
+        String prefix = ((RequestOrigin) request.getAttribute(RequestOrigin.class.getName())).prefix();
+        if (prefix.isEmpty()) {
+            return files.get(INDEX);
+        }
+        String page = files.get(INDEX).text().replace("<head>", "<head><base href=\"" + prefix + "/\">");
+        return new ConsoleFile(INDEX, page.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = request.getServletPath() + Objects.toString(request.getPathInfo(), "");
         if (files.containsKey(path)) {
             response.setHeader(BrowserRules.POLICY, policy);
-            files.get(path).send(request, response);
+            (path.equals(INDEX) ? index(request) : files.get(path)).send(request, response);
         } else if (path.equals(FOLDER) || path.equals(FOLDER + "/")) {
             // People guess this address. The way from it is relative, since a proxy may have put a path in front.
             response.setStatus(HttpServletResponse.SC_FOUND);

@@ -32,6 +32,9 @@ import java.util.Optional;
 @Consumes(MediaType.APPLICATION_JSON)
 public class JsonBody implements MessageBodyReader<Record> {
 
+    /** Ten times the longest list that a request takes. An entry takes some twenty times its text in memory. */
+    private static final int ENTRIES_MAX = 10_000;
+
     private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
 
     @Override
@@ -128,9 +131,16 @@ public class JsonBody implements MessageBodyReader<Record> {
         }
         List<Object> elements = new ArrayList<>();
         for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
+            requireRoom(name, elements.size());
             elements.add(element(parser, event, type.isRecord() ? name + "[" + elements.size() + "]" : name, type));
         }
         return elements;
+    }
+
+    private static void requireRoom(String name, int entries) {
+        if (entries == ENTRIES_MAX) {
+            throw Field.invalid(name, "must have at most %d entries in a JSON body; send fewer".formatted(ENTRIES_MAX));
+        }
     }
 
     private static Object element(JsonParser parser, Event event, String name, Class<?> type) {
@@ -142,6 +152,7 @@ public class JsonBody implements MessageBodyReader<Record> {
     private static Map<String, String> texts(JsonParser parser, String name) {
         Map<String, String> texts = new LinkedHashMap<>();
         while (parser.next() == Event.KEY_NAME) {
+            requireRoom(name, texts.size());
             String key = text(parser, name);
             Field field = new Field(name + "." + key, String.class, true, Optional.empty());
             Object value = value(parser, parser.next(), field);

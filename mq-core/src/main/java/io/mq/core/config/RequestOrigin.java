@@ -1,0 +1,127 @@
+package io.mq.core.config;
+
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Where a request comes from and which URL its client used, as far as {@link TrustedProxies} report it in
+ * {@code Forwarded} (RFC 7239) or {@code X-Forwarded-*}. Malformed values are ignored.
+ *
+ * @param address of the client, without a port
+ * @param host may include a port
+ * @param prefix the path that the proxies removed, such as {@code /mq}; empty for none
+ */
+public record RequestOrigin(
+        String address, Optional<String> scheme, Optional<String> host, Optional<String> port, String prefix) {
+
+    private static final Pattern SCHEME = Pattern.compile("(?i)https?");
+    private static final Pattern PORT = Pattern.compile("[1-9]\\d{0,4}");
+    private static final Pattern HOST = Pattern.compile("([\\w.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:\\d{1,5})?");
+
+    /** Safe in a URL, in HTML and in YAML without escaping. */
+    private static final Pattern PREFIX = Pattern.compile("(/[\\w.~@+-]([\\w.~@+-]|%\\p{XDigit}{2}){0,99}){1,16}/?");
+
+    private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::[^:]*)?|([^:]*):[^:]*");
+
+    /**
+     * @param peer the address at the other end of the connection
+     * @param headers all values of a header, by its name in lower case
+     */
+    public static RequestOrigin of(TrustedProxies proxies, String peer, Function<String, List<String>> headers) {
+        if (!proxies.contains(peer)) {
+            return new RequestOrigin(peer, Optional.empty(), Optional.empty(), Optional.empty(), "");
+        }
+        Function<String, List<String>> values = name -> headers.apply(name).stream()
+                .flatMap(line -> Stream.of(line.split(",")))
+                .map(String::strip)
+                .toList();
+        Map<String, String> standard = clientHop(
+                proxies,
+                values.apply("forwarded").stream()
+                        .map(RequestOrigin::parameters)
+                        .toList());
+        Map<String, String> legacy = clientHop(
+                proxies,
+                values.apply("x-forwarded-for").stream()
+                        .map(node -> Map.of("for", node))
+                        .toList());
+        // A proxy that writes one of the two headers passes the other on as the client wrote it. If they differ,
+        // there is no telling which one is forged.
+        List<String> clients = Stream.of(standard, legacy)
+                .filter(hop -> hop.containsKey("for"))
+                .map(hop -> address(hop).orElse(peer))
+                .distinct()
+                .toList();
+        return new RequestOrigin(
+                clients.size() == 1 ? clients.get(0) : peer,
+                first(SCHEME, values.apply("x-forwarded-proto"), standard.get("proto"))
+                        .map(name -> name.toLowerCase(Locale.ROOT)),
+                first(HOST, values.apply("x-forwarded-host"), standard.get("host")),
+                first(PORT, values.apply("x-forwarded-port"), null),
+                values.apply("x-forwarded-prefix").stream()
+                        .filter(PREFIX.asMatchPredicate())
+                        .map(path -> path.replaceFirst("/$", ""))
+                        .collect(Collectors.joining()));
+    }
+
+    /** Each proxy appends its own peer, so everything left of the last untrusted address may be forged. */
+    private static Map<String, String> clientHop(TrustedProxies proxies, List<Map<String, String>> hops) {
+        int last = hops.size() - 1;
+        while (last > 0 && address(hops.get(last)).filter(proxies::contains).isPresent()) {
+            last--;
+        }
+        return last < 0 ? Map.of() : hops.get(last);
+    }
+
+    /** No valid value contains a comma or a semicolon, so a quote that a client leaves open hides no later hop. */
+    private static Map<String, String> parameters(String element) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String pair : element.split(";", -1)) {
+            String[] parts = pair.split("=", 2);
+            if (parts.length == 2) {
+                parameters.put(
+                        parts[0].strip().toLowerCase(Locale.ROOT),
+                        parts[1].strip().replace("\"", ""));
+            }
+        }
+        return parameters;
+    }
+
+    private static Optional<String> address(Map<String, String> hop) {
+        String node = hop.getOrDefault("for", "");
+        Matcher withPort = WITH_PORT.matcher(node);
+        String literal = withPort.matches() ? withPort.group(withPort.group(1) != null ? 1 : 2) : node;
+        return TrustedProxies.literal(literal).map(InetAddress::getHostAddress);
+    }
+
+    /** @param fallback may be null */
+    private static Optional<String> first(Pattern form, List<String> values, String fallback) {
+        return Stream.concat(values.stream().limit(1), Stream.ofNullable(fallback))
+                .filter(form.asMatchPredicate())
+                .findFirst();
+    }
+
+    /** The URL by which the client reaches what this node serves at {@code local}. */
+    public String external(URI local) {
+        String usedScheme = scheme.orElse(local.getScheme());
+        String authority = host.orElse(local.getRawAuthority());
+        if (port.isPresent()) {
+            boolean isDefault = port.get().equals(usedScheme.equals("https") ? "443" : "80");
+            authority = authority.replaceFirst(":\\d+$", "") + (isDefault ? "" : ":" + port.get());
+        } else if (host.isEmpty() && scheme.isPresent()) {
+            // The servlet container adds port 80 to a Host header without one.
+            authority = authority.replaceFirst(":80$", "");
+        }
+        return usedScheme + "://" + authority + prefix + local.getRawPath();
+    }
+}

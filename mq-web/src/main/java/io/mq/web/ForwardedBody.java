@@ -1,0 +1,94 @@
+package io.mq.web;
+
+import java.net.http.HttpResponse.BodySubscriber;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The body of the leader's response, read only as fast as this node's client takes it.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
+
+    /** What the connection to the leader buffers, and the open request at this node. */
+    static final int HELD_BYTES = 128 << 10;
+
+    /** Longer than an export waits for a page. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(70);
+
+    private final long length;
+    private final CompletableFuture<BodySource> subscribed = new CompletableFuture<>();
+    private volatile Subscription subscription;
+
+    /** Guarded by {@code this}. The piece that is asked for; after the body's end, that end. */
+    private CompletableFuture<ByteBuffer> piece = new CompletableFuture<>();
+
+    ForwardedBody(long length) {
+        this.length = length;
+    }
+
+    @Override
+    public long length() {
+        return length;
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> next() {
+        CompletableFuture<ByteBuffer> asked = piece();
+        subscription.request(1);
+        return asked.orTimeout(SILENCE_MAX.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private synchronized CompletableFuture<ByteBuffer> piece() {
+        return piece;
+    }
+
+    @Override
+    public void close() {
+        // After the end, cancelling would close a connection that can be used again.
+        if (!piece().isDone() || piece().isCompletedExceptionally()) {
+            subscription.cancel();
+        }
+    }
+
+    @Override
+    public CompletionStage<BodySource> getBody() {
+        return subscribed;
+    }
+
+    @Override
+    public void onSubscribe(Subscription subscription) {
+        this.subscription = subscription;
+        subscribed.complete(this);
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> buffers) {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                buffers.stream().mapToInt(ByteBuffer::remaining).sum());
+        buffers.forEach(bytes::put);
+        CompletableFuture<ByteBuffer> asked;
+        synchronized (this) {
+            asked = piece;
+            piece = new CompletableFuture<>();
+        }
+        asked.complete(bytes.flip());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        subscribed.completeExceptionally(failure);
+        piece().completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+        piece().complete(null);
+    }
+}

@@ -1,0 +1,196 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import jakarta.servlet.ServletRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.glassfish.grizzly.Closeable;
+import org.glassfish.grizzly.Connection;
+
+/**
+ * One request and its response, from the request's first byte until the socket has taken the response's last.
+ *
+ * <p>Safe for use by any thread.
+ */
+public final class Exchange {
+
+    /** Of the servlet request. */
+    public static final String ATTRIBUTE = Exchange.class.getName();
+
+    /** What the servlet container and JAX-RS keep for an open request, rounded up. */
+    private static final int CONTEXT_BYTES = 64 << 10;
+
+    private static final CompletableFuture<Void> SENT = CompletableFuture.completedFuture(null);
+
+    private final Exchanges all;
+    private final Connection<?> connection;
+
+    /** The connection, or with HTTP/2 the stream. */
+    private final Closeable channel;
+
+    private final HttpMemory.Charge request;
+    private final HttpMemory.Charge response;
+    private final Pace pace = new Pace();
+
+    private volatile BrokerException refusal;
+    private volatile boolean isReceiving;
+
+    /** Guarded by {@code this}, as are the fields below. Written, and not yet taken by the socket. */
+    private long unsentBytes;
+
+    private CompletableFuture<Void> sent = SENT;
+    private boolean isLongPoll;
+    private boolean isResponseComplete;
+    private boolean isClosed;
+
+    Exchange(Exchanges all, Connection<?> connection, Closeable channel) {
+        this.all = all;
+        this.connection = connection;
+        this.channel = channel;
+        this.request = all.requests().new Charge();
+        this.response = all.responses().new Charge();
+    }
+
+    /** @throws BrokerException if the request came while the application started or stopped */
+    public static Exchange of(ServletRequest request) {
+        if (request.getAttribute(ATTRIBUTE) instanceof Exchange exchange) {
+            return exchange;
+        }
+        throw BrokerException.shuttingDown("ask another, or this one after its restart");
+    }
+
+    /** The HTTP server's worker threads, on which all REST code runs. */
+    public Executor executor() {
+        return all.executor();
+    }
+
+    /** Why the request must be answered with an error; its body was discarded then. */
+    public Optional<BrokerException> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    void refuse(BrokerException reason) {
+        refusal = reason;
+    }
+
+    HttpMemory.Charge requestMemory() {
+        return request;
+    }
+
+    /** Is released when the exchange ends. */
+    public HttpMemory.Charge responseMemory() {
+        return response;
+    }
+
+    /** Completes on a worker thread when {@link #responseMemory} holds so many bytes, or fails with BROKER_BUSY. */
+    public CompletableFuture<Void> awaitResponseMemory(long bytes) {
+        return response.await(bytes, CONTEXT_BYTES, executor());
+    }
+
+    /**
+     * Counts the request as one that waits for messages, unless the wait is zero.
+     *
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if too many do
+     */
+    public synchronized void beginLongPoll(Duration wait) {
+        if (!wait.isZero() && !isLongPoll && !isClosed) {
+            all.beginLongPoll();
+            isLongPoll = true;
+        }
+    }
+
+    /** Has the client disconnected as soon as it takes nothing for so long. */
+    public void setIdleMax(Duration idleMax) {
+        pace.setIdleMax(idleMax);
+    }
+
+    /** @param isReceiving whether the next step is the client's, which has more of the body to send */
+    void setReceiving(boolean isReceiving) {
+        this.isReceiving = isReceiving;
+    }
+
+    void received(int bytes) {
+        pace.moved(bytes);
+    }
+
+    /** Counts bytes of the response until they are {@link #sent}. */
+    synchronized void written(int bytes) {
+        if (unsentBytes == 0 && !isClosed) {
+            sent = new CompletableFuture<>();
+        }
+        unsentBytes += bytes;
+        response.growTo(unsentBytes);
+        request.close();
+    }
+
+    synchronized boolean hasLargeBacklog() {
+        return unsentBytes > HttpMemory.TINY_BYTES;
+    }
+
+    void sent(int bytes) {
+        pace.moved(bytes);
+        CompletableFuture<Void> drained;
+        synchronized (this) {
+            unsentBytes -= bytes;
+            drained = unsentBytes == 0 ? sent : SENT;
+        }
+        closeIfDone();
+        drained.complete(null);
+    }
+
+    /** Completes, on any thread, when the socket has taken all that was written or the connection is closed. */
+    public synchronized CompletableFuture<Void> whenSent() {
+        return sent;
+    }
+
+    void completeResponse() {
+        synchronized (this) {
+            isResponseComplete = true;
+        }
+        closeIfDone();
+    }
+
+    private void closeIfDone() {
+        synchronized (this) {
+            if (!isResponseComplete || unsentBytes > 0) {
+                return;
+            }
+        }
+        close();
+    }
+
+    /** Called once in each {@link Pace#TICK}. */
+    void check(boolean areRequestsContended, boolean areResponsesContended) {
+        if (!connection.isOpen() || !channel.isOpen()) {
+            close();
+        } else if (isReceiving
+                ? pace.tick(areRequestsContended)
+                : !whenSent().isDone() && pace.tick(areResponsesContended)) {
+            abort();
+        }
+    }
+
+    /** Closes the connection without sending what is queued, so that the client cannot take a part for the whole. */
+    public void abort() {
+        connection.terminateSilently();
+        close();
+    }
+
+    void close() {
+        boolean wasLongPoll;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            wasLongPoll = isLongPoll;
+        }
+        request.close();
+        response.close();
+        all.remove(this, wasLongPoll);
+        whenSent().complete(null);
+    }
+}

@@ -1,0 +1,294 @@
+package io.mq.web.transport;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.web.request.Field;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.glassfish.grizzly.CompletionHandler;
+import org.glassfish.grizzly.EmptyCompletionHandler;
+import org.glassfish.grizzly.Grizzly;
+import org.glassfish.grizzly.OutputSink;
+import org.glassfish.grizzly.Transport;
+import org.glassfish.grizzly.WriteHandler;
+import org.glassfish.grizzly.attributes.Attribute;
+import org.glassfish.grizzly.filterchain.BaseFilter;
+import org.glassfish.grizzly.filterchain.FilterChain;
+import org.glassfish.grizzly.filterchain.FilterChainContext;
+import org.glassfish.grizzly.filterchain.FilterChainEvent;
+import org.glassfish.grizzly.filterchain.NextAction;
+import org.glassfish.grizzly.http.HttpContent;
+import org.glassfish.grizzly.http.HttpContext;
+import org.glassfish.grizzly.http.HttpEvents.ResponseCompleteEvent;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+import org.glassfish.grizzly.http.HttpResponsePacket;
+import org.glassfish.grizzly.http.Method;
+import org.glassfish.grizzly.http.server.FileCacheFilter;
+import org.glassfish.grizzly.http.util.Header;
+import org.glassfish.grizzly.http.util.HttpStatus;
+
+/**
+ * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking. A
+ * request goes up only when its whole body is in memory, so no read waits. Every write is queued at once, so no write
+ * waits; its {@link Exchange} charges the queued bytes and disconnects a client that does not take them.
+ */
+public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
+
+    /** Checks the credentials of a request before its body is kept. */
+    @FunctionalInterface
+    public interface SignIn {
+
+        /** Completes at once or on the executor, and fails with the refusal. */
+        CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
+    }
+
+    private static final String UPLOAD = Upload.class.getName();
+
+    /** The latest exchange of an HTTP/1 connection. */
+    private static final Attribute<Exchange> LATEST =
+            Grizzly.DEFAULT_ATTRIBUTE_BUILDER.createAttribute(Exchange.ATTRIBUTE);
+
+    /** Names and numbers around a message, in JSON. */
+    private static final long BODY_OVERHEAD_BYTES = 1 << 20;
+
+    private final Exchanges exchanges;
+    private final Connections connections;
+    private final SignIn signIn;
+    private final long bodyBytesMax;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "mq-http-timer");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private ExchangeFilter(Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
+        this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
+        this.connections = new Connections(memory.limits().heapBytes());
+        this.signIn = signIn;
+        // Base64 makes four bytes of three.
+        this.bodyBytesMax = configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + BODY_OVERHEAD_BYTES;
+    }
+
+    /**
+     * Takes the place of the file cache, which mq does not use. Inserting a filter instead would break the connections that
+     * are open already, because each keeps state by filter index.
+     */
+    public static ExchangeFilter putInto(
+            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
+        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn);
+        FilterChain chain = (FilterChain) transport.getProcessor();
+        chain.set(chain.indexOfType(FileCacheFilter.class), filter);
+        transport.getConnectionMonitoringConfig().addProbes(filter.connections);
+        long tick = Pace.TICK.toMillis();
+        var unused = filter.timer.scheduleWithFixedDelay(filter::check, tick, tick, TimeUnit.MILLISECONDS);
+        return filter;
+    }
+
+    /** Lets one {@link Pace#TICK} pass. */
+    public synchronized void check() {
+        exchanges.check();
+        connections.check();
+    }
+
+    /** New requests pass unseen from now on, because an application that has stopped cannot load classes. */
+    @Override
+    public void close() {
+        timer.shutdown();
+    }
+
+    @Override
+    public NextAction handleAccept(FilterChainContext filters) {
+        if (!timer.isShutdown()) {
+            connections.accept(filters.getConnection());
+        }
+        return filters.getInvokeAction();
+    }
+
+    @Override
+    public NextAction handleClose(FilterChainContext filters) {
+        connections.closed(filters.getConnection());
+        Exchange latest = LATEST.get(filters.getConnection());
+        if (latest != null) {
+            latest.close();
+        }
+        return filters.getInvokeAction();
+    }
+
+    @Override
+    public NextAction handleRead(FilterChainContext filters) throws IOException {
+        if (!(filters.getMessage() instanceof HttpContent content)) {
+            return filters.getInvokeAction();
+        }
+        if (!filters.getConnection().isOpen()) {
+            // Pipelined requests may still be in the read buffer.
+            return filters.getStopAction();
+        }
+        connections.parsed(filters.getConnection());
+        HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
+        Exchange exchange = exchangeOf(request);
+        if (exchange == null && !timer.isShutdown()) {
+            Exchange before = LATEST.get(request.getProcessingState().getHttpContext());
+            if (before != null && !before.whenSent().isDone()) {
+                // A client that sends requests without reading responses would otherwise have them all queued.
+                return suspend(filters, before.whenSent(), filters::resume);
+            }
+            exchange = begin(filters, request, content);
+        }
+        return request.getAttribute(UPLOAD) instanceof Upload upload
+                ? collect(filters, content, exchange, upload)
+                : filters.getInvokeAction();
+    }
+
+    private Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
+        HttpContext blocking = request.getProcessingState().getHttpContext();
+        HttpContext context = HttpContext.newInstance(
+                blocking.getContextStorage(), new AlwaysWritable(), blocking.getCloseable(), request);
+        request.getProcessingState().setHttpContext(context.attach(filters));
+        Exchange exchange = exchanges.begin(filters.getConnection(), context.getCloseable());
+        request.setAttribute(Exchange.ATTRIBUTE, exchange);
+        LATEST.set(context, exchange);
+        connections.refusal(filters.getConnection()).ifPresent(refusal -> {
+            exchange.refuse(refusal);
+            request.getResponse().setHeader(Header.Connection, "close");
+        });
+        if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
+            // Grizzly takes all that follows on the connection for the body, which therefore never ends.
+            if (request.isIgnoreContentModifiers()
+                    && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
+                exchange.refuse(Field.invalid("Upgrade", "is not taken together with a body; leave it out"));
+            }
+        } else if (first.isLast() && !HttpContent.isBroken(first)) {
+            // A single read is smaller than any limit of a body.
+            exchange.requestMemory()
+                    .resize((long) Upload.COPIES * first.getContent().remaining());
+        } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
+            request.setAttribute(
+                    UPLOAD,
+                    new Upload(
+                            exchange,
+                            request.getContentLength(),
+                            bodyBytesMax,
+                            () -> signIn.check(request, exchange.executor())));
+        }
+        return exchange;
+    }
+
+    /** Returns false for an expectation that Grizzly refuses. */
+    private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
+        if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {
+            return false;
+        }
+        HttpResponsePacket response = request.getResponse();
+        response.setStatus(HttpStatus.CONINTUE_100);
+        response.setAcknowledgement(true);
+        filters.write(response);
+        return true;
+    }
+
+    private NextAction collect(FilterChainContext filters, HttpContent content, Exchange exchange, Upload upload) {
+        exchange.setReceiving(false);
+        boolean isBroken = HttpContent.isBroken(content);
+        if (isBroken) {
+            upload.refuse(Field.invalid("body", "breaks off, or its chunks are malformed"));
+        } else {
+            upload.add(content.getContent());
+        }
+        if (isBroken || content.isLast() || upload.isAbandoned()) {
+            HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
+            request.removeAttribute(UPLOAD);
+            filters.setMessage(HttpContent.create(
+                    request, isBroken || content.isLast(), upload.finish(filters.getMemoryManager())));
+            return filters.getInvokeAction();
+        }
+        CompletableFuture<Void> ready = upload.whenReadyForMore().thenRun(() -> exchange.setReceiving(true));
+        NextAction readOn = filters.getStopAction();
+        return ready.isDone() ? readOn : suspend(filters, ready, () -> filters.resume(readOn));
+    }
+
+    /** Nothing is read meanwhile, which TCP tells the client. */
+    private NextAction suspend(FilterChainContext filters, CompletableFuture<Void> until, Runnable resume) {
+        NextAction suspended = filters.getSuspendAction();
+        filters.suspend();
+        var unused = until.thenRunAsync(resume, exchanges.executor());
+        return suspended;
+    }
+
+    @Override
+    public NextAction handleWrite(FilterChainContext filters) {
+        // The codec drops content for HEAD without telling the completion handler.
+        if (filters.getMessage() instanceof HttpContent content
+                && content.getContent().hasRemaining()
+                && content.getHttpHeader() instanceof HttpResponsePacket response
+                && response.getRequest().getMethod() != Method.HEAD
+                && response.getRequest().getAttribute(Exchange.ATTRIBUTE) instanceof Exchange exchange) {
+            if (exchanges.responses().isExhausted() && exchange.hasLargeBacklog()) {
+                exchange.abort();
+            }
+            int bytes = content.getContent().remaining();
+            exchange.written(bytes);
+            // The container writes content without a handler of its own.
+            filters.getTransportContext().setCompletionHandler(countSent(exchange, bytes));
+        }
+        return filters.getInvokeAction();
+    }
+
+    private static CompletionHandler<Object> countSent(Exchange exchange, int bytes) {
+        return new EmptyCompletionHandler<>() {
+            @Override
+            public void completed(Object result) {
+                exchange.sent(bytes);
+            }
+
+            @Override
+            public void failed(Throwable failure) {
+                exchange.close();
+            }
+        };
+    }
+
+    @Override
+    public NextAction handleEvent(FilterChainContext filters, FilterChainEvent event) {
+        if (ResponseCompleteEvent.TYPE.equals(event.type())) {
+            Exchange exchange = exchangeOf(HttpContext.get(filters).getRequest());
+            if (exchange != null) {
+                exchange.completeResponse();
+            }
+        }
+        return filters.getInvokeAction();
+    }
+
+    private static Exchange exchangeOf(HttpRequestPacket request) {
+        return (Exchange) request.getAttribute(Exchange.ATTRIBUTE);
+    }
+
+    /** Grizzly blocks a writing thread whenever its sink is not writable. */
+    private static final class AlwaysWritable implements OutputSink {
+
+        @Override
+        public boolean canWrite() {
+            return true;
+        }
+
+        @Override
+        @SuppressWarnings("deprecation")
+        public boolean canWrite(int length) {
+            return true;
+        }
+
+        @Override
+        public void notifyCanWrite(WriteHandler handler) {
+            throw new IllegalStateException("this sink is always writable");
+        }
+
+        @Override
+        @SuppressWarnings("deprecation")
+        public void notifyCanWrite(WriteHandler handler, int length) {
+            notifyCanWrite(handler);
+        }
+    }
+}

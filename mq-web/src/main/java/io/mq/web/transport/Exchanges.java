@@ -1,0 +1,109 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import org.glassfish.grizzly.Closeable;
+import org.glassfish.grizzly.Connection;
+
+/**
+ * The open {@link Exchange}s of a node, and what they share.
+ *
+ * <p>Safe for use by any thread.
+ */
+final class Exchanges {
+
+    private static final Logger LOG = System.getLogger(Exchanges.class.getName());
+
+    /** A long poll keeps about 30 KiB, so all together keep less than a tenth of the heap. */
+    private static final int HEAP_BYTES_PER_LONG_POLL = 384 << 10;
+
+    private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
+    private final HttpMemory requests;
+    private final HttpMemory responses;
+    private final Executor workers;
+    private final int longPollsMax;
+    private final Semaphore longPolls;
+
+    Exchanges(MemoryBudget memory, Executor workers) {
+        this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS));
+        this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES));
+        this.workers = workers;
+        this.longPollsMax = (int) (memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL);
+        this.longPolls = new Semaphore(longPollsMax);
+    }
+
+    HttpMemory requests() {
+        return requests;
+    }
+
+    HttpMemory responses() {
+        return responses;
+    }
+
+    Executor executor() {
+        return this::execute;
+    }
+
+    private void execute(Runnable task) {
+        try {
+            workers.execute(() -> runInApplication(task));
+        } catch (RejectedExecutionException e) {
+            // A future would hand this failure to its dependents on the calling thread, which may be the journal's.
+            LOG.log(Level.DEBUG, "The HTTP server has stopped and closed its connections", e);
+        }
+    }
+
+    /** JSON-B and JAX-RS find their providers through the thread's class loader. */
+    private static void runInApplication(Runnable task) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(Exchanges.class.getClassLoader());
+        try {
+            task.run();
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    Exchange begin(Connection<?> connection, Closeable channel) {
+        Exchange exchange = new Exchange(this, connection, channel);
+        open.add(exchange);
+        return exchange;
+    }
+
+    void beginLongPoll() {
+        if (!longPolls.tryAcquire()) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "%d REST requests wait for messages at this node, which is the limit 'http-long-polls'; try again later, consume over gRPC, or raise the heap (-Xmx)"
+                                    .formatted(longPollsMax),
+                            Map.of("limit", "http-long-polls", "max", Integer.toString(longPollsMax)))
+                    .retryAfter(Duration.ofSeconds(1));
+        }
+    }
+
+    void remove(Exchange exchange, boolean wasLongPoll) {
+        open.remove(exchange);
+        if (wasLongPoll) {
+            longPolls.release();
+        }
+    }
+
+    /** Disconnects stalled clients, and frees what closed connections held. Called once in each {@link Pace#TICK}. */
+    void check() {
+        boolean areRequestsContended = requests.isContended();
+        boolean areResponsesContended = responses.isContended();
+        open.forEach(exchange -> exchange.check(areRequestsContended, areResponsesContended));
+    }
+}

@@ -1,0 +1,165 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.MemoryAccount.Reservation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One share of the memory budget as HTTP uses it. Large bodies wait in order of arrival and leave an eighth of the share
+ * free. Small ones bypass that queue, so that clients with large messages do not delay the others.
+ *
+ * <p>Safe for use by any thread.
+ */
+public final class HttpMemory {
+
+    /** Fits a socket's buffer, so it rarely stays in memory. */
+    static final int TINY_BYTES = 64 << 10;
+
+    /** Long enough for a stalled client ahead in the queue to be disconnected. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+
+    private final MemoryAccount account;
+    private final long headroom;
+
+    /** The part of the account's bytes that did not go through its queue. */
+    private final AtomicLong bypassBytes = new AtomicLong();
+
+    /** What waiting requests hold. It is not charged to the account, where it would block what they wait for. */
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /** Belongs to the caller of {@link #isContended}. */
+    private long refusalsSeen;
+
+    HttpMemory(MemoryAccount account) {
+        this.account = account;
+        this.headroom = account.limit() / 8;
+    }
+
+    /** Whether somebody waits or was refused since the last call, or small bodies alone fill the share. */
+    boolean isContended() {
+        long before = refusalsSeen;
+        refusalsSeen = account.refusals();
+        return account.waiting() > 0 || refusalsSeen > before || bypassBytes.get() > account.limit();
+    }
+
+    /** Whether bodies that could neither wait nor be refused have filled the share twice. */
+    boolean isExhausted() {
+        return bypassBytes.get() > 2 * account.limit();
+    }
+
+    /** The bytes that one body holds. */
+    public final class Charge {
+
+        /** Guarded by {@code this}, as are the other fields. */
+        private long bytes;
+
+        /** Invariant: at most {@link #bytes}. */
+        private long bypassed;
+
+        private boolean isClosed;
+
+        /** Holds at least so many bytes, if there is room now. */
+        public synchronized boolean tryGrowTo(long total) {
+            long more = total - bytes;
+            if (isClosed || more <= 0) {
+                return !isClosed;
+            }
+            if (account.tryAcquire(more + headroom)) {
+                bytes = total;
+                account.release(headroom);
+                return true;
+            }
+            boolean mayBypass = total <= TINY_BYTES
+                    ? bypassBytes.get() + more <= account.limit()
+                    : total <= headroom / 2 && bypassBytes.get() + more <= headroom;
+            if (mayBypass) {
+                resize(total);
+            }
+            return mayBypass;
+        }
+
+        /** For a body of unknown size that cannot wait. It may exceed the share while it is the only large one. */
+        public synchronized void growToOrRefuse(long total) {
+            if (total <= TINY_BYTES || tryGrowTo(total)) {
+                return;
+            }
+            if (account.waiting() > 0 || account.used() - bytes > 2 * headroom) {
+                throw refusal();
+            }
+            set(total);
+        }
+
+        /** Counts what is in memory already, even beyond the limit. */
+        public synchronized void resize(long total) {
+            if (!isClosed) {
+                long change = Math.max(total - bytes, -bypassed);
+                bypassed += change;
+                bypassBytes.addAndGet(change);
+                set(total);
+            }
+        }
+
+        synchronized void growTo(long total) {
+            resize(Math.max(bytes, total));
+        }
+
+        private synchronized void set(long total) {
+            long freed = isClosed ? 0 : bytes - total;
+            bytes -= freed;
+            account.release(freed);
+        }
+
+        /**
+         * Releases what is held, and completes on the executor when so many bytes are.
+         *
+         * @param heldBytes what the request keeps in memory while it waits
+         * @return fails with BROKER_BUSY if the wait is too long or too many wait
+         */
+        CompletableFuture<Void> await(long total, long heldBytes, Executor executor) {
+            resize(0);
+            if (tryGrowTo(total)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            long heldByOthers = waitingBytes.getAndAdd(heldBytes);
+            if (isClosed() || (heldByOthers > 0 && heldByOthers + heldBytes > account.limit() / 2)) {
+                waitingBytes.addAndGet(-heldBytes);
+                return CompletableFuture.failedFuture(refusal());
+            }
+            // A body near or above the limit would otherwise wait for an empty share, which small ones may never leave.
+            Reservation reservation = account.reserve(Math.min(total + headroom, account.limit() - 2 * headroom));
+            return reservation
+                    .granted(executor)
+                    .orTimeout(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .handleAsync(
+                            (granted, timeout) -> {
+                                waitingBytes.addAndGet(-heldBytes);
+                                try (reservation) {
+                                    if (timeout != null || isClosed()) {
+                                        throw refusal();
+                                    }
+                                    set(total);
+                                    return null;
+                                }
+                            },
+                            executor);
+        }
+
+        public BrokerException refusal() {
+            return account.refusal();
+        }
+
+        private synchronized boolean isClosed() {
+            return isClosed;
+        }
+
+        synchronized void close() {
+            resize(0);
+            isClosed = true;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.glassfish.grizzly.Buffer;
+import org.glassfish.grizzly.memory.Buffers;
+import org.glassfish.grizzly.memory.CompositeBuffer;
+import org.glassfish.grizzly.memory.MemoryManager;
+
+/** Collects the body of one request as it arrives, and charges it to the memory budget. Used by one thread at a time. */
+final class Upload {
+
+    /** What was read, the text or array that is made of it, the message, and the batch that has it. */
+    static final int COPIES = 4;
+
+    /** A larger body is kept only for a caller who has signed in. */
+    private static final int ANONYMOUS_BYTES_MAX = HttpMemory.TINY_BYTES / COPIES;
+
+    /** A refused body is read up to this size, because a client that is still sending never sees the response. */
+    private static final long DISCARDED_BYTES_MAX = 64 << 20;
+
+    private static final CompletableFuture<Void> READY = CompletableFuture.completedFuture(null);
+
+    private final Exchange exchange;
+    private final long declaredBytes;
+    private final long bytesMax;
+    private final Supplier<CompletableFuture<Void>> signIn;
+    private final Chunks body = new Chunks();
+    private long receivedBytes;
+    private boolean isSignedIn;
+
+    /**
+     * @param declaredBytes negative if the request does not say
+     * @param signIn completes on a worker thread
+     */
+    Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
+        this.exchange = exchange;
+        this.declaredBytes = declaredBytes;
+        this.bytesMax = bytesMax;
+        this.signIn = signIn;
+    }
+
+    /** Copies the bytes, because a small slice would keep Grizzly's whole read buffer in memory. */
+    void add(Buffer part) {
+        receivedBytes += part.remaining();
+        exchange.received(part.remaining());
+        if (!isRefused() && Math.max(declaredBytes, receivedBytes) > bytesMax) {
+            refuse(BrokerException.of(
+                    Reason.MESSAGE_TOO_LARGE,
+                    "the body has more than %d bytes; send less or raise mq.limits.message-bytes-max"
+                            .formatted(bytesMax),
+                    Map.of("max", Long.toString(bytesMax))));
+        }
+        if (!isRefused()) {
+            byte[] bytes = new byte[part.remaining()];
+            part.get(bytes);
+            body.write(bytes, 0, bytes.length);
+        }
+    }
+
+    /** Completes, at once or on a worker thread, when more may be read. Never fails: a refused body is discarded. */
+    CompletableFuture<Void> whenReadyForMore() {
+        if (isRefused()) {
+            return READY;
+        }
+        CompletableFuture<Void> signedIn = READY;
+        if (!isSignedIn && body.size() > ANONYMOUS_BYTES_MAX) {
+            isSignedIn = true;
+            signedIn = signIn.get();
+        }
+        return signedIn.thenCompose(done -> charge()).exceptionally(failure -> {
+            refuse(Failures.refusal(failure, "the body cannot be read"));
+            return null;
+        });
+    }
+
+    /**
+     * Charges only what has arrived, so that a slow sender holds little. Once the share is full, waits for the whole body's
+     * memory at once: bodies that each waited for a little more would wait for each other.
+     */
+    private CompletableFuture<Void> charge() {
+        HttpMemory.Charge memory = exchange.requestMemory();
+        return memory.tryGrowTo(COPIES * body.size())
+                ? READY
+                : memory.await(
+                        COPIES * (declaredBytes < 0 ? bytesMax : declaredBytes), body.size(), exchange.executor());
+    }
+
+    void refuse(BrokerException reason) {
+        exchange.refuse(reason);
+        body.take();
+        exchange.requestMemory().close();
+    }
+
+    private boolean isRefused() {
+        return exchange.refusal().isPresent();
+    }
+
+    /** Whether to answer without waiting for the rest. */
+    boolean isAbandoned() {
+        return isRefused() && receivedBytes > DISCARDED_BYTES_MAX;
+    }
+
+    /** The whole body; empty if it was refused. */
+    Buffer finish(MemoryManager<?> buffers) {
+        exchange.requestMemory().resize(COPIES * body.size());
+        CompositeBuffer whole = CompositeBuffer.newBuffer(buffers);
+        for (ByteBuffer block : body.take()) {
+            whole.append(Buffers.wrap(buffers, block.array(), 0, block.limit()));
+        }
+        return whole;
+    }
+}

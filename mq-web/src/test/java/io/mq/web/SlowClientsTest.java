@@ -1,0 +1,178 @@
+package io.mq.web;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.cluster.Leadership;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients that do not read or do not send, in larger numbers than the fixture has threads. */
+class SlowClientsTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** More than the kernel's send buffer takes. */
+    private static final int LARGE = 6 << 20;
+
+    private static final String MESSAGES = "/api/v1/topics/t/messages";
+    private static final String RECEIVE = "/api/v1/topics/t/groups/g/receive";
+    private static final String JSON = "Content-Type: application/json";
+
+    private final List<Socket> clients = new ArrayList<>();
+    private WebFixture node;
+    private RawHttp http;
+    private MemoryAccount requests;
+    private MemoryAccount responses;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        node = new WebFixture(
+                directory,
+                Leadership.ALONE,
+                Map.of(
+                        "mq.journal.file-bytes", "32MiB",
+                        "mq.limits.message-bytes-max", "7MiB",
+                        "mq.limits.in-flight-bytes-max", "8MiB"));
+        http = new RawHttp(node.address());
+        requests = node.broker().memory().account(Share.HTTP_REQUESTS);
+        responses = node.broker().memory().account(Share.HTTP_RESPONSES);
+        http.send("POST", "/api/v1/topics", "{\"name\": \"t\"}".getBytes(US_ASCII), JSON);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        closeClients();
+        node.close();
+    }
+
+    private void closeClients() throws IOException {
+        for (Socket client : clients) {
+            client.close();
+        }
+    }
+
+    private Socket open(String request) throws IOException {
+        Socket client = new Socket();
+        clients.add(client);
+        client.setReceiveBufferSize(1);
+        client.setSoTimeout((int) PATIENCE.toMillis());
+        client.connect(node.address());
+        client.getOutputStream().write(request.getBytes(US_ASCII));
+        return client;
+    }
+
+    private static String request(String line, long length, String body) {
+        return "%s HTTP/1.1\r\nHost: mq\r\n%s\r\nContent-Length: %d\r\n\r\n%s".formatted(line, JSON, length, body);
+    }
+
+    private void publishLarge() throws IOException {
+        assertThat(http.send("POST", MESSAGES, new byte[LARGE]).status()).isEqualTo(201);
+    }
+
+    private void assertBystanderIsServed() throws IOException {
+        assertThat(http.send("GET", "/api/v1/topics", new byte[0]).status()).isEqualTo(200);
+        assertThat(http.send("GET", "/api/v1/health", new byte[0]).status()).isEqualTo(200);
+        assertThat(http.send("POST", MESSAGES, new byte[10_000]).status()).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET /api/v1/topics/t/partitions/0/messages?offset=0&encoding=utf8",
+                "GET /api/v1/topics/t/partitions/0/messages/0",
+                "GET " + MESSAGES + "?order=oldest&max=1"
+            })
+    void clientsThatDoNotReadWaitForMemoryAndAreDisconnected(String line) throws IOException {
+        publishLarge();
+        for (int i = 0; i < 8; i++) {
+            open(request(line, 0, ""));
+        }
+        await().atMost(PATIENCE).until(() -> responses.waiting() > 0);
+
+        assertBystanderIsServed();
+        assertThat(http.send("GET", "/api/v1/topics/t/partitions/0/messages/1", new byte[0])
+                        .body())
+                .hasSize(10_000);
+        assertThat(responses.used()).isLessThan(2L * LARGE);
+
+        await().atMost(PATIENCE).until(() -> {
+            node.passTenSeconds();
+            return responses.waiting() == 0 && responses.used() == 0;
+        });
+    }
+
+    @Test
+    void leasedMessagesAreReadOnlyWhenThereIsMemoryForThem() throws IOException {
+        publishLarge();
+        responses.charge(responses.limit());
+        Socket worker = open(request("POST " + RECEIVE, 14, "{\"wait\":\"20s\"}"));
+        await().atMost(PATIENCE).until(() -> responses.waiting() == 1);
+
+        responses.release(responses.limit());
+
+        assertThat(worker.getInputStream().readNBytes(2000))
+                .asString(US_ASCII)
+                .startsWith("HTTP/1.1 200")
+                .contains("\"payload\":\"AAAA");
+        closeClients();
+        await().atMost(PATIENCE).until(() -> responses.used() == 0);
+    }
+
+    @Test
+    void clientsThatSendSlowlyHoldNoThreadAndOnlyWhatTheyHaveSent() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            open(request("POST " + MESSAGES, LARGE, "{\"payload\""));
+        }
+        await().atMost(PATIENCE).until(() -> requests.used() == 100 * 4 * 10);
+
+        assertBystanderIsServed();
+        publishLarge();
+
+        closeClients();
+        await().atMost(PATIENCE).until(() -> requests.used() == 0);
+    }
+
+    @Test
+    void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
+        Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(LARGE / 2)));
+        await().atMost(PATIENCE).until(() -> requests.used() >= requests.limit());
+        open(request("POST " + MESSAGES, LARGE, "x".repeat(150_000)));
+
+        await().atMost(PATIENCE).until(() -> {
+            node.passTenSeconds();
+            return requests.used() == 0;
+        });
+        assertThat(stalled.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void bodyIsAskedForWithAnInterimResponse() throws IOException {
+        Socket client = open("POST %s HTTP/1.1\r\nHost: mq\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n"
+                .formatted(MESSAGES));
+        assertThat(client.getInputStream().readNBytes(25))
+                .asString(US_ASCII)
+                .isEqualTo("HTTP/1.1 100 Continue\r\n\r\n");
+
+        client.getOutputStream().write("abc".getBytes(US_ASCII));
+
+        assertThat(client.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 201");
+        assertThat(http.send("GET", "/api/v1/topics/t/partitions/0/messages/0", new byte[0])
+                        .body())
+                .isEqualTo("abc");
+    }
+}
