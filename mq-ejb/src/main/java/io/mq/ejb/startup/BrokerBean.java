@@ -39,9 +39,12 @@ import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionManagement;
 import jakarta.ejb.TransactionManagementType;
+import jakarta.enterprise.concurrent.ContextService;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
+import jakarta.security.enterprise.identitystore.IdentityStore;
+import jakarta.security.enterprise.identitystore.IdentityStoreHandler;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -49,6 +52,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -142,8 +147,22 @@ public class BrokerBean {
         }
     }
 
+    /** Passwords are checked on a thread of mq, where the stores find neither JNDI nor CDI without this thread's context. */
+    @SuppressWarnings("BanJNDI") // A constant name; injection would start the service on nodes without stores too.
     private OtherUsers containerUsers() {
-        return ContainerUsers.lookUp(beans, InstantSource.system());
+        // The container offers a handler even if the application has no store.
+        if (beans.select(IdentityStore.class).isUnsatisfied()) {
+            return OtherUsers.NONE;
+        }
+        try {
+            ContextService context = InitialContext.doLookup("java:comp/DefaultContextService");
+            IdentityStoreHandler handler =
+                    beans.select(IdentityStoreHandler.class).get();
+            return new ContainerUsers(
+                    context.createContextualProxy(handler, IdentityStoreHandler.class), InstantSource.system());
+        } catch (NamingException e) {
+            throw new IllegalStateException("the container has no default ContextService", e);
+        }
     }
 
     private Audit audit() {
