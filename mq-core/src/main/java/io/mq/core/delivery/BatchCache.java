@@ -47,6 +47,9 @@ public final class BatchCache {
     /** Larger batches are split one at a time, because each takes its size twice until it is done. */
     private static final int CONCURRENT_BYTES_MAX = 1 << 20;
 
+    /** Half of what one split caches, because records differ in size. */
+    private static final int BACKWARD_BYTES = 1 << 20;
+
     /** Of the objects that hold a piece here. */
     private static final int PIECE_HEAP_BYTES = 200;
 
@@ -126,6 +129,22 @@ public final class BatchCache {
         synchronized (splittingLock) {
             cached = find(wanted);
             return cached.isPresent() ? sliceOf(cached.get().batch) : split(wanted, log, slice.first(1));
+        }
+    }
+
+    /** The piece that has an offset, if it is cached. Never waits for the disk. */
+    public Optional<LogSlice> findPiece(PartitionId partition, long offset) {
+        return find(new Place(partition, offset)).map(piece -> sliceOf(piece.batch));
+    }
+
+    /** For a reader that goes backward: if an offset is inside this batch, and that is large, caches what comes before it. */
+    public void loadBefore(PartitionId partition, SegmentLog log, RecordBatch stored, long offset)
+            throws IOException, OffsetOutOfRangeException {
+        if (stored.uncompressedSize() > SMALL_BYTES_MAX
+                && stored.baseOffset() < offset
+                && offset < stored.nextOffset()) {
+            long records = (long) stored.count() * BACKWARD_BYTES / stored.uncompressedSize();
+            read(partition, log, new LogCursor(Math.max(stored.baseOffset(), offset - records)), PIECE_BYTES);
         }
     }
 

@@ -112,11 +112,18 @@ final class PartitionWalk {
 
     /** A log is read forward only, so this guesses where to begin, and halves the distance while a read falls short. */
     private LogSlice lastSlice() throws IOException, OffsetOutOfRangeException {
+        Optional<LogSlice> piece = context.batches().findPiece(partition, rest.to() - 1);
+        if (piece.isPresent()) {
+            return piece.get();
+        }
         long from = Math.max(rest.from(), rest.to() - stride);
         LogSlice slice = log.read(new LogCursor(from), readBytes);
         while (slice.nextOffset() < rest.to()) {
             from = Math.max(slice.nextOffset(), from + (rest.to() - from) / 2);
             slice = log.read(new LogCursor(from), readBytes);
+        }
+        for (RecordBatch batch : slice.batches()) {
+            context.batches().loadBefore(partition, log, batch, rest.to());
         }
         long messages = slice.nextOffset() - slice.batches().get(0).baseOffset();
         // The next read aims at three quarters of its room, since messages differ in size.

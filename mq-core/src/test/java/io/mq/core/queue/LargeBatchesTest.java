@@ -14,11 +14,18 @@ import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscription;
+import io.mq.core.filter.Filter;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.queue.Settlement.Action;
+import io.mq.core.search.Criteria;
+import io.mq.core.search.Direction;
+import io.mq.core.search.Findings;
+import io.mq.core.search.Query;
+import io.mq.core.search.Window;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -98,6 +105,31 @@ class LargeBatchesTest extends QueueFixture {
                                         .isEqualTo(numbers(step * 2_000, step * 2_000 + 10)))))
                 .isLessThan(ALLOCATED_BYTES_MAX);
         assertThat(fixture.fetch(TOPIC, 0, COUNT - 9_000)).isEqualTo(numbers(COUNT - 9_000, COUNT));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Direction.class)
+    void pagesOfASearchShareOneReadOfTheBatch(Direction direction) {
+        publishNumbers(Compression.ZSTD);
+        List<String> found = new ArrayList<>();
+        String[] cursor = {""};
+        Runnable page = () -> {
+            Criteria all = new Criteria(Optional.empty(), Map.of(), "", Filter.ALL);
+            Findings findings = fixture.broker()
+                    .searches()
+                    .search(new Query(TOPIC, Optional.empty(), all, 10, 100, cursor[0]), Window.ALL, direction)
+                    .join();
+            findings.hits().forEach(hit -> found.add(text(hit.record())));
+            cursor[0] = findings.cursor().orElseThrow();
+        };
+        page.run();
+
+        assertThat(allocatedBy(page, () -> IntStream.range(2, STEPS).forEach(step -> page.run())))
+                .isLessThan(ALLOCATED_BYTES_MAX);
+        assertThat(found)
+                .isEqualTo(IntStream.range(0, 10 * STEPS)
+                        .mapToObj(i -> Integer.toString(direction == Direction.OLDEST ? i : COUNT - 1 - i))
+                        .toList());
     }
 
     @Test
