@@ -17,6 +17,8 @@ import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import java.io.StringReader;
+import java.net.Socket;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -203,6 +205,36 @@ class RestIT {
                 .isEqualTo(201);
         assertThat(rest.getBytes("/api/v1/topics/empty/partitions/0/messages/0").body())
                 .isEmpty();
+    }
+
+    /** A server that gave each a thread would answer the bystander only after it had closed their connections. */
+    @Test
+    void moreClientsSendSlowlyThanThereAreThreads() throws Exception {
+        create("slow", 1);
+        URI url = URI.create(server.httpUrl());
+        String head = "POST /api/v1/topics/slow/messages HTTP/1.1\r\nHost: mq\r\nContent-Length: 2\r\n\r\n";
+        List<Socket> senders = new ArrayList<>();
+        try {
+            for (int i = 0; i < 100; i++) {
+                senders.add(new Socket(url.getHost(), url.getPort()));
+                senders.get(i).getOutputStream().write((head + "a").getBytes(StandardCharsets.US_ASCII));
+            }
+
+            assertThat(json(rest.get("/api/v1/topics/slow")).getInt("messages")).isZero();
+
+            for (Socket sender : senders) {
+                sender.getOutputStream().write('b');
+            }
+            for (Socket sender : senders) {
+                assertThat(sender.getInputStream().readNBytes(12))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("HTTP/1.1 201");
+            }
+        } finally {
+            for (Socket sender : senders) {
+                sender.close();
+            }
+        }
     }
 
     @Test

@@ -54,9 +54,12 @@ final class BodyPump {
         ended.complete(null);
     }
 
-    /** Returns what to wait for, or null at the body's end. */
+    /** Returns what to wait for, or null if the body has ended or the client has gone. */
     private CompletableFuture<?> writeWhatIsReady() throws IOException {
         for (int i = 0; i < PIECES_PER_TURN && exchange.whenSent().isDone(); i++) {
+            if (exchange.isClosed()) {
+                return null;
+            }
             next = next == null ? source.next() : next;
             if (!next.isDone()) {
                 return next;

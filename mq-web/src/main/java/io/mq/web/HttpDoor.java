@@ -70,7 +70,7 @@ public class HttpDoor {
                         request.getRemoteAddr(),
                         name -> Collections.list(request.getHeaders(name))));
         requireOwnPage(request);
-        if (ConsolePage.serves(request)) {
+        if (ConsolePage.serves(request) || of(request) != null) {
             return;
         }
         Session session;
@@ -98,17 +98,23 @@ public class HttpDoor {
         return (RequestOrigin) request.getAttribute(ORIGIN);
     }
 
-    /** Checks a request's credentials before its body is kept. {@link #open} checks again, and finds the password cached. */
+    /** Signs the caller in without holding a thread, before the request reaches the container. */
     CompletableFuture<Void> checkEarly(HttpRequestPacket request, Executor executor) {
+        if (request.getAttribute(SESSION) != null) {
+            return CompletableFuture.completedFuture(null);
+        }
         RequestOrigin origin = RequestOrigin.of(
                 sessions.proxies(),
                 request.getRemoteAddress(),
                 name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
                         .toList());
-        return sessions.signIn(
-                        credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin))
-                .whenCompleteAsync((session, failure) -> {}, executor)
-                .thenAccept(Session::requireUser);
+        CompletableFuture<Session> signedIn = sessions.signIn(
+                credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin));
+        return (signedIn.isDone() ? signedIn : signedIn.whenCompleteAsync((session, failure) -> {}, executor))
+                .thenAccept(session -> {
+                    session.requireUser();
+                    request.setAttribute(SESSION, session);
+                });
     }
 
     static Session of(HttpServletRequest request) {

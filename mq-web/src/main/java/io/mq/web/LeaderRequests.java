@@ -48,8 +48,8 @@ final class LeaderRequests {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Longer than any request waits for a message by itself. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    /** Longer than any request waits for a message and then for memory. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 

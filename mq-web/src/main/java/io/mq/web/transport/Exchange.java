@@ -146,6 +146,11 @@ public final class Exchange {
         return sent;
     }
 
+    /** Whether the client has gone. With HTTP/2, a write to a stream that was reset does not fail. */
+    public synchronized boolean isClosed() {
+        return isClosed;
+    }
+
     void completeResponse() {
         synchronized (this) {
             isResponseComplete = true;

@@ -2,6 +2,7 @@ package io.mq.web.transport;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
+import io.mq.core.error.Failures;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.web.request.Field;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.glassfish.grizzly.Transport;
 import org.glassfish.grizzly.WriteHandler;
 import org.glassfish.grizzly.attributes.Attribute;
 import org.glassfish.grizzly.filterchain.BaseFilter;
+import org.glassfish.grizzly.filterchain.Filter;
 import org.glassfish.grizzly.filterchain.FilterChain;
 import org.glassfish.grizzly.filterchain.FilterChainContext;
 import org.glassfish.grizzly.filterchain.FilterChainEvent;
@@ -39,13 +41,15 @@ import org.glassfish.grizzly.http.util.HttpStatus;
  */
 public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
-    /** Checks the credentials of a request before its body is kept. */
+    /** Checks the credentials of a request before it reaches the container. */
     @FunctionalInterface
     public interface SignIn {
 
         /** Completes at once or on the executor, and fails with the refusal. */
         CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
     }
+
+    private static final String BEARER = "Bearer ";
 
     private static final String UPLOAD = Upload.class.getName();
 
@@ -56,6 +60,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     /** Names and numbers around a message, in JSON. */
     private static final long BODY_OVERHEAD_BYTES = 1 << 20;
 
+    private final Transport transport;
     private final Exchanges exchanges;
     private final Connections connections;
     private final SignIn signIn;
@@ -66,7 +71,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return thread;
     });
 
+    private Filter fileCache;
+
     private ExchangeFilter(Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
+        this.transport = transport;
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
@@ -81,8 +89,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     public static ExchangeFilter putInto(
             Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
         ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn);
-        FilterChain chain = (FilterChain) transport.getProcessor();
-        chain.set(chain.indexOfType(FileCacheFilter.class), filter);
+        filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
         long tick = Pace.TICK.toMillis();
         var unused = filter.timer.scheduleWithFixedDelay(filter::check, tick, tick, TimeUnit.MILLISECONDS);
@@ -95,17 +102,22 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         connections.check();
     }
 
-    /** New requests pass unseen from now on, because an application that has stopped cannot load classes. */
+    /** Gives the place back, because an application that has stopped cannot load classes. */
     @Override
     public void close() {
         timer.shutdown();
+        transport.getConnectionMonitoringConfig().removeProbes(connections);
+        replace(ExchangeFilter.class, fileCache);
+    }
+
+    private Filter replace(Class<? extends Filter> type, Filter other) {
+        FilterChain chain = (FilterChain) transport.getProcessor();
+        return chain.set(chain.indexOfType(type), other);
     }
 
     @Override
     public NextAction handleAccept(FilterChainContext filters) {
-        if (!timer.isShutdown()) {
-            connections.accept(filters.getConnection());
-        }
+        connections.accept(filters.getConnection());
         return filters.getInvokeAction();
     }
 
@@ -131,13 +143,17 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         connections.parsed(filters.getConnection());
         HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
         Exchange exchange = exchangeOf(request);
-        if (exchange == null && !timer.isShutdown()) {
+        if (exchange == null) {
             Exchange before = LATEST.get(request.getProcessingState().getHttpContext());
             if (before != null && !before.whenSent().isDone()) {
                 // A client that sends requests without reading responses would otherwise have them all queued.
                 return suspend(filters, before.whenSent(), filters::resume);
             }
             exchange = begin(filters, request, content);
+            CompletableFuture<Void> signedIn = signInByToken(request, exchange);
+            if (!signedIn.isDone()) {
+                return suspend(filters, signedIn, filters::resume);
+            }
         }
         return request.getAttribute(UPLOAD) instanceof Upload upload
                 ? collect(filters, content, exchange, upload)
@@ -176,6 +192,18 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                             () -> signIn.check(request, exchange.executor())));
         }
         return exchange;
+    }
+
+    /** After a key rotation, all requests with a JWT wait for the new keys: more than there are threads. */
+    private CompletableFuture<Void> signInByToken(HttpRequestPacket request, Exchange exchange) {
+        String authorization = request.getHeader(Header.Authorization);
+        if (authorization == null || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return signIn.check(request, exchange.executor()).exceptionally(failure -> {
+            exchange.refuse(Failures.refusal(failure, "the token cannot be checked"));
+            return null;
+        });
     }
 
     /** Returns false for an expectation that Grizzly refuses. */

@@ -36,7 +36,7 @@ final class Upload {
 
     /**
      * @param declaredBytes negative if the request does not say
-     * @param signIn completes on a worker thread
+     * @param signIn completes at once or on a worker thread
      */
     Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
         this.exchange = exchange;
