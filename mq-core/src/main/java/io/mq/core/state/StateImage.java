@@ -1,6 +1,7 @@
 package io.mq.core.state;
 
 import io.mq.core.command.LogPosition;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -30,7 +31,8 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
             return this;
         }
         Map<StateTable<?, ?>, Map<?, ?>> all = new HashMap<>(tables);
-        all.put(table, Map.copyOf(rows));
+        // Map.copyOf probes linearly, which takes quadratic time for keys such as g1, g2 … with each partition.
+        all.put(table, Collections.unmodifiableMap(new HashMap<>(rows)));
         return new StateImage(applied, nextTopicId, all);
     }
 

@@ -112,6 +112,24 @@ class StateImageCodecTest {
         });
     }
 
+    /** With a map that probes linearly, this takes longer than the timeout of any test. */
+    @Test
+    void imageHoldsManyRowsWhoseHashCodesCluster() {
+        Map<GroupOffset.Key, Long> rows = new HashMap<>();
+        for (int group = 0; group < 600; group++) {
+            String name = "g-" + group;
+            for (int partition = 0; partition < 1000; partition++) {
+                rows.put(new GroupOffset.Key(name, new PartitionId(1, partition)), 1L);
+            }
+        }
+
+        assertThat(StateImage.EMPTY
+                        .with(Generations.LATEST, rows)
+                        .rows(Generations.LATEST)
+                        .size())
+                .isEqualTo(rows.size());
+    }
+
     @Test
     void emptyStateToo() throws IOException {
         assertThat(decoded(encoded(StateImage.EMPTY))).isEqualTo(StateImage.EMPTY);

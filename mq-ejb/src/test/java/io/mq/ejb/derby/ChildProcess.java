@@ -7,6 +7,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.GroupOffsets;
 import io.mq.core.state.StateDelta;
+import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import io.mq.core.state.TableDelta;
 import io.mq.core.storage.LogState;
@@ -27,7 +28,7 @@ final class ChildProcess {
 
     /** What the process does before it is gone. */
     enum Act {
-        /** Opens the store, and is gone after so many milliseconds, whatever it does by then. */
+        /** Creates the store, and is gone after so many milliseconds, whatever it does by then. */
         OPEN,
         /** Saves, and is gone when that has returned. */
         SAVE,
@@ -67,7 +68,7 @@ final class ChildProcess {
         switch (Act.valueOf(args[0])) {
             case OPEN -> {
                 haltAfter(Integer.parseInt(args[2]));
-                DerbyCheckpointStore.open(directory);
+                DerbyCheckpointStore.open(directory).replace(StateImage.EMPTY);
             }
             case SAVE -> save(directory, everything(1));
             case SAVE_HALF -> save(directory, endingTheProcess(everything(2)));

@@ -7,6 +7,7 @@ import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffsets;
@@ -123,7 +124,10 @@ class DerbyCrashTest {
         }
 
         assertThat(loaded()).isEqualTo(StateImage.EMPTY);
+        saveOne();
+
         assertThat(unfinished).doesNotExist();
+        assertHoldsTheFirstSave();
     }
 
     @Test
@@ -168,8 +172,8 @@ class DerbyCrashTest {
         }
 
         assertThatThrownBy(this::loaded)
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("the checkpoint store cannot be opened")
+                .isInstanceOf(CorruptFileException.class)
+                .hasMessageContaining("the checkpoint database is damaged")
                 .hasMessageNotContaining("see the next exception for details")
                 .hasMessageContaining(directory.toString());
     }
