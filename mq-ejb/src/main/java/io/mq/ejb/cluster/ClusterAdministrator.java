@@ -212,8 +212,9 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 throw notReady("node '%s' is draining; resume it first".formatted(nodeId));
             }
             if (!next.isFit()) {
-                throw notReady("the disk of node '%s' is full, or it is behind the others; make room, or wait"
-                        .formatted(nodeId));
+                throw notReady(
+                        "the disk of node '%s' is full, or it is behind the others, or its replica has failed; 'mq cluster describe' shows its problems"
+                                .formatted(nodeId));
             }
             if (!leader(picture, shard).nodeId().equals(nodeId)) {
                 handOver(picture, shard, next.peerId());

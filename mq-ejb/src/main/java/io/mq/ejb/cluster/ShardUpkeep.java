@@ -116,11 +116,12 @@ final class ShardUpkeep {
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
         // Closing the log would wait for a stalled replica to apply what is committed.
-        if (!isStalled) {
+        if (!isStalled || !seat.replica().isOpen()) {
             reopenWhereDue();
         }
         if (!seat.replica().isOpen()) {
             problem = LOG_HAS_ENDED;
+            whyUnfit = Optional.of(problem);
             nobodyLeads();
             return Optional.empty();
         }

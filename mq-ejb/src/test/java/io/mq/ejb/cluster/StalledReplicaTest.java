@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose Raft log works, while applying an entry hangs on its disk. */
+/** A node whose Raft log works, while applying an entry hangs or fails on its disk. */
 class StalledReplicaTest {
 
     @TempDir
@@ -38,16 +38,41 @@ class StalledReplicaTest {
         }
     }
 
+    /** @return the first node, which has the disk */
+    private Broker startThree(LocalCluster cluster) {
+        cluster.start("n1", directory.resolve("n1"), new HangingDisk());
+        cluster.start("n2", directory.resolve("n2"));
+        cluster.start("n3", directory.resolve("n3"));
+        await().atMost(SOON)
+                .until(() -> List.of("n1", "n2", "n3").stream()
+                        .allMatch(node -> cluster.node(node).seat().isMember()));
+        return cluster.node("n1").broker();
+    }
+
+    private static void assertFirstMayNotLead(LocalCluster cluster) {
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(cluster.node("n2").broker().cluster().transfer("0", "n1"))
+                                .failsWithin(SOON)
+                                .withThrowableThat()
+                                .withMessageContaining("it is behind the others, or its replica has failed"));
+    }
+
+    @Test
+    void replicaThatHasFailedIsGivenNoLeadership() throws IOException {
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
+            Broker failed = startThree(cluster);
+            diskAnswers.completeExceptionally(new IOException("Input/output error"));
+            cluster.publish("fails at the first node");
+            await().atMost(SOON).until(() -> !failed.status().health().isLive());
+            assertFirstMayNotLead(cluster);
+        }
+    }
+
     @Test
     void failsHealthAndLeadsNothingUntilItAppliesAgain() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
-            cluster.start("n1", directory.resolve("n1"), new HangingDisk());
-            cluster.start("n2", directory.resolve("n2"));
-            cluster.start("n3", directory.resolve("n3"));
-            Broker stalled = cluster.node("n1").broker();
-            await().atMost(SOON)
-                    .until(() -> List.of("n1", "n2", "n3").stream()
-                            .allMatch(node -> cluster.node(node).seat().isMember()));
+            Broker stalled = startThree(cluster);
             await().atMost(SOON)
                     .ignoreExceptions()
                     .until(() -> stalled.cluster().transfer("0", "n1").join() != null);
@@ -64,10 +89,7 @@ class StalledReplicaTest {
                         .ignoreExceptions()
                         .until(() -> cluster.leader().broker() != stalled);
                 cluster.publish("the others go on");
-                assertThat(cluster.node("n2").broker().cluster().transfer("0", "n1"))
-                        .failsWithin(SOON)
-                        .withThrowableThat()
-                        .withMessageContaining("it is behind the others");
+                assertFirstMayNotLead(cluster);
                 diskAnswers.complete(null);
                 assertThat(first).succeedsWithin(SOON);
             } finally {
