@@ -84,7 +84,7 @@ public final class HeavyRun {
             }
             return new HeavyReport(
                     seed,
-                    number,
+                    Math.max(1, number),
                     promisesChecked,
                     longestStall.toMillis(),
                     round.findings(),
@@ -153,15 +153,16 @@ public final class HeavyRun {
     }
 
     private void startObservers(Round round, Node bystandersNode) throws InterruptedException {
-        for (Bystander bystander : Bystander.at(round, bystandersNode)) {
-            CompletableFuture<Void> warmUp = round.start(bystander.topic, bystander::warmUp);
-            awaitLoad(round, List.of(warmUp), CATCH_UP_TIMEOUT);
-            if (warmUp.isDone()) {
-                StallClock clock = round.stallClock(bystander.topic);
-                var unused = round.start(bystander.topic, () -> bystander.run(clock));
-            } else {
-                round.report(Finding.STALLED, bystander.topic + " got no message through before the load began");
-            }
+        List<Bystander> bystanders = Bystander.at(round, bystandersNode);
+        CompletableFuture<Void> warmUp = round.start("bystanders", () -> bystanders.forEach(Bystander::warmUp));
+        awaitLoad(round, List.of(warmUp), CATCH_UP_TIMEOUT);
+        if (!warmUp.isDone()) {
+            round.report(Finding.STALLED, "a bystander got no message through before the load began");
+            return;
+        }
+        for (Bystander bystander : bystanders) {
+            StallClock clock = round.stallClock(bystander.topic);
+            var unused = round.start(bystander.topic, () -> bystander.run(clock));
         }
         for (Node node : round.nodes()) {
             Api api = round.own(new Api(node));
