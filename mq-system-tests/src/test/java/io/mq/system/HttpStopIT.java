@@ -33,12 +33,20 @@ class HttpStopIT {
     private Path directory;
 
     @Test
-    void requestsToANodeThatStopsAreAnsweredByItOrByNobody() throws Exception {
+    void earlyConnectionIsServedAndRequestsToANodeThatStopsAreAnsweredByItOrByNobody() throws Exception {
         ServerOptions options = ServerOptions.in(directory)
                 .withArguments(
                         "--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:" + address.getPort(), "--data-dir", "data");
         try (ServerProcess server = ServerProcess.launch(options)) {
+            // Keeps one HTTP/2 connection, which it opens before the application is there.
+            RestClient early = new RestClient("http://127.0.0.1:" + address.getPort());
+            await().atMost(TIMEOUT)
+                    .pollInterval(PAUSE)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> early.get("/api/v1/health").statusCode() == OK);
             server.awaitReady();
+            assertThat(early.json("POST", "/api/v1/topics", "{\"name\": \"t\"}").statusCode())
+                    .isEqualTo(201);
 
             server.terminate();
 

@@ -51,13 +51,16 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
     private ExchangeFilter exchanges;
 
-    private final HttpServerProbe[] probes = {new BarePercent(), new UnusedUpgrade(), new StalledReaders()};
+    private HttpServerProbe[] probes = {};
 
     @Override
     public void contextInitialized(ServletContextEvent event) {
-        filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         exchanges = ExchangeFilter.putInto(
                 (Transport) askListener("getTransport"), broker.memory(), configuration, door::checkEarly);
+        probes = new HttpServerProbe[] {
+            new BarePercent(), new UnusedUpgrade(), new StalledReaders(), exchanges.adoptingOlderConnections()
+        };
+        filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         tls.server().ifPresent(HttpServerListener::secure);
         try {
             ManagementFactory.getPlatformMBeanServer().registerMBean(this, new ObjectName(NAME));

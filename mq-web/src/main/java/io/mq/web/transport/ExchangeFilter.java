@@ -2,16 +2,20 @@ package io.mq.web.transport;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.web.request.Field;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.glassfish.grizzly.CompletionHandler;
+import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.EmptyCompletionHandler;
 import org.glassfish.grizzly.Grizzly;
 import org.glassfish.grizzly.OutputSink;
@@ -31,6 +35,9 @@ import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.glassfish.grizzly.http.HttpResponsePacket;
 import org.glassfish.grizzly.http.Method;
 import org.glassfish.grizzly.http.server.FileCacheFilter;
+import org.glassfish.grizzly.http.server.HttpServerFilter;
+import org.glassfish.grizzly.http.server.HttpServerProbe;
+import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.http.util.Header;
 import org.glassfish.grizzly.http.util.HttpStatus;
 
@@ -94,6 +101,38 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         long tick = Pace.TICK.toMillis();
         var unused = filter.timer.scheduleWithFixedDelay(filter::check, tick, tick, TimeUnit.MILLISECONDS);
         return filter;
+    }
+
+    /**
+     * An HTTP/2 connection has its own copy of the chain, which lacks this filter if the connection is older. The probe puts
+     * it there at the connection's next request. That request has passed the filter's place, so it may have no body to come.
+     */
+    public HttpServerProbe adoptingOlderConnections() {
+        return new HttpServerProbe.Adapter() {
+            @Override
+            @SuppressWarnings("rawtypes") // So is the probe.
+            public void onRequestReceiveEvent(HttpServerFilter server, Connection connection, Request request) {
+                HttpRequestPacket packet = request.getRequest();
+                if (exchangeOf(packet) != null) {
+                    return;
+                }
+                FilterChain chain = request.getContext().getFilterChain();
+                synchronized (ExchangeFilter.this) {
+                    int place = chain.indexOfType(FileCacheFilter.class);
+                    if (place >= 0) {
+                        chain.set(place, ExchangeFilter.this);
+                    }
+                }
+                Exchange exchange = exchanges.begin(
+                        connection, packet.getProcessingState().getHttpContext().getCloseable());
+                packet.setAttribute(Exchange.ATTRIBUTE, exchange);
+                if (!request.getInputBuffer().isFinished()) {
+                    exchange.refuse(
+                            BrokerException.of(Reason.BROKER_BUSY, "this node has just started; send the request again")
+                                    .retryAfter(Duration.ZERO));
+                }
+            }
+        };
     }
 
     /** Lets one {@link Pace#TICK} pass. */
