@@ -1,9 +1,10 @@
 package io.mq.core.queue;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.file.CorruptFileException;
+import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ final class DamagedRecords {
 
     /** Rethrows the failure of a read, unless the record's stored bytes are its cause. */
     static void requireDamage(BrokerException failure) {
-        if (!(failure.getCause() instanceof CorruptFileException)) {
+        if (failure.reason() != Reason.CORRUPT_DATA || !(failure.getCause() instanceof IOException)) {
             throw failure;
         }
     }

@@ -9,7 +9,6 @@ import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
-import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -162,11 +161,6 @@ final class StoredRecords {
             Batch batch = remember(topic, place.log(), readSound(log, place));
             damaged.remove(place);
             return Optional.of(batch);
-        } catch (CorruptFileException e) {
-            BrokerException failure = context.unreadable(e);
-            long appendedAt = log.findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
-            damaged.add(place, log.endOfDamage(place.offset()), appendedAt, failure);
-            throw failure;
         } catch (OffsetOutOfRangeException e) {
             // A log that makes way for another node's looks as if retention had emptied it.
             if (!state.log(place.log()).equals(Optional.of(log))) {
@@ -174,14 +168,18 @@ final class StoredRecords {
             }
             return Optional.empty();
         } catch (IOException e) {
-            throw context.unreadable(e);
+            BrokerException failure = context.unreadable(e);
+            DamagedRecords.requireDamage(failure);
+            long appendedAt = log.findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
+            damaged.add(place, log.endOfDamage(place.offset()), appendedAt, failure);
+            throw failure;
         }
     }
 
     private LogSlice readSound(SegmentLog log, Place place) throws IOException, OffsetOutOfRangeException {
         try {
             return read(log, place, READ_BYTES);
-        } catch (CorruptFileException e) {
+        } catch (IOException e) {
             // The damage may lie after the wanted batch, where the file is cut short or a later batch cannot be
             // decrypted.
             return read(log, place, 1);
