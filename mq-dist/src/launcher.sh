@@ -97,11 +97,16 @@ choose_sizing() {
     percent=${percent:-${1:-}}
     sizing=${percent:+-XX:MaxRAMPercentage=$percent}
 
-    # G1's concurrent threads need a core of their own to pay off. Java refuses to start with two collectors.
-    cores=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+    # Java refuses to start with two collectors.
     chosen="$environment ${_JAVA_OPTIONS:-} $(sed 's/#.*//' "$jvm_options" 2>/dev/null || true)"
-    if [ "$cores" -lt 4 ] && ! printf '%s\n' "$chosen" | grep -Eq '\+Use(Serial|Parallel|G1|Z|Shenandoah)GC'; then
+    if printf '%s\n' "$chosen" | grep -Eq '\+Use(Serial|Parallel|G1|Z|Shenandoah)GC'; then
+        return
+    fi
+    # Not G1, with which an idle node takes about 70 MiB more.
+    if [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -lt 4 ]; then
         sizing="$sizing -XX:+UseSerialGC"
+    else
+        sizing="$sizing -XX:+UseParallelGC"
     fi
 }
 
