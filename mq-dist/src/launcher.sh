@@ -106,7 +106,8 @@ choose_sizing() {
     if [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -lt 4 ]; then
         sizing="$sizing -XX:+UseSerialGC"
     else
-        sizing="$sizing -XX:+UseParallelGC"
+        # With the ratio that suits G1, it would keep the heap small until it collects for a fifth of the time.
+        sizing="$sizing -XX:+UseParallelGC -XX:GCTimeRatio=19"
     fi
 }
 

@@ -59,11 +59,11 @@ class LauncherIT {
     @ParameterizedTest
     @CsvSource(textBlock = """
             2, '',                       '',           -XX:+UseSerialGC|
-            4, '',                       '',           -XX:+UseParallelGC|
+            4, '',                       '',           -XX:+UseParallelGC|-XX:GCTimeRatio=19|
             2, -XX:+UseG1GC,             '',           ''
             2, '',                       -XX:+UseZGC,  ''
             2, '',                       #-XX:+UseZGC, -XX:+UseSerialGC|
-            8, -XX:MaxRAMPercentage=7.5, '',           -XX:MaxRAMPercentage=7.5|-XX:+UseParallelGC|
+            8, -XX:MaxRAMPercentage=7.5, '',           -XX:MaxRAMPercentage=7.5|-XX:+UseParallelGC|-XX:GCTimeRatio=19|
             """)
     void collectorFollowsTheCoresAndExplicitOptionsWin(int cores, String environment, String file, String added)
             throws IOException {
