@@ -90,6 +90,10 @@ final class Connections extends ConnectionProbe.Adapter {
     }
 
     void check() {
+        // A read that coincides with a close adds to the total what nobody subtracts.
+        unparsedBytes.set(open.values().stream()
+                .mapToLong(client -> client.unparsedBytes().get())
+                .sum());
         open.forEach((connection, client) -> {
             if (connection.isOpen()) {
                 closeIfHeadIsTooLarge(connection, client);
