@@ -53,7 +53,15 @@ final class Callbacks {
     }
 
     private Executor limited(int threadsMax) {
-        return pool == null ? executor : new LimitedExecutor(executor, threadsMax);
+        if (pool == null) {
+            return executor;
+        }
+        Executor limited = new LimitedExecutor(executor, threadsMax);
+        return task -> limited.execute(() -> {
+            // The previous task on this thread may have left an interrupt behind.
+            Thread.interrupted();
+            task.run();
+        });
     }
 
     /** Returns a new executor that runs its tasks one after the other. */

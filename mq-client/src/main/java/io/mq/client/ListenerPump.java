@@ -115,9 +115,10 @@ final class ListenerPump {
         handIn(partition, batch, backoff);
     }
 
+    /** The partition may have been revoked, lost or sought since its batch was interrupted. */
     private void resume(AssignedPartition partition, ConsumedBatch rest, Backoff backoff) {
-        if (stopped) {
-            finished(partition);
+        if (!assignments.processed(partition, rest.offset()) || stopped) {
+            run(partition, backoff);
         } else {
             handIn(partition, rest, backoff);
         }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -172,6 +173,48 @@ class BlockingCallbacksTest extends WithRealBroker {
         });
 
         assertThat(received).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("a");
+    }
+
+    @Test
+    void seekEndsTheRetriesOfAMessageThatTheListenerFailsOn() {
+        publish("poison", "sound");
+        CompletableFuture<Void> failed = new CompletableFuture<>();
+        CompletableFuture<String> received = new CompletableFuture<>();
+        Consumer consumer = client.consumer(ConsumerConfig.group("g", TOPIC).build());
+        consumer.listen(message -> {
+            if (message.offset() == 0) {
+                failed.complete(null);
+                throw new IllegalArgumentException("unreadable");
+            }
+            received.complete(message.payloadText());
+        });
+        failed.join();
+
+        consumer.seek(new TopicPartition(TOPIC, 0), StartFrom.offset(1)).join();
+
+        assertThat(received).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("sound");
+    }
+
+    @Test
+    void interruptThatAListenerLeavesBehindDoesNotReachTheNextPartition() {
+        Callbacks callbacks = new Callbacks(null);
+        Executor executor = callbacks.forListener();
+        CompletableFuture<Void> allQueued = new CompletableFuture<>();
+
+        List<CompletableFuture<Boolean>> beganInterrupted = IntStream.range(0, MANY)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> {
+                            boolean isInterrupted = Thread.currentThread().isInterrupted();
+                            allQueued.join();
+                            Thread.currentThread().interrupt();
+                            return isInterrupted;
+                        },
+                        executor))
+                .toList();
+        allQueued.complete(null);
+
+        assertThat(beganInterrupted).extracting(CompletableFuture::join).containsOnly(false);
+        callbacks.close();
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
     /** How far the clocks of the single sign-on and of this node may be apart. */
     private static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(30);
 
-    /** Shorter than the 10 s for which a REST request waits for its sign-in. */
+    /** For one whole response of the provider. Short, because calls with an unknown key wait for it. */
     private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration KEYS_RELOAD_INTERVAL = Duration.ofSeconds(2);
