@@ -40,6 +40,8 @@ import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionManagement;
 import jakarta.ejb.TransactionManagementType;
 import jakarta.enterprise.concurrent.ContextService;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -71,6 +73,7 @@ public class BrokerBean {
 
     /** For the application's identity stores, if it has any. */
     @Inject
+    @Any
     private Instance<Object> beans;
 
     private Configuration configuration;
@@ -156,8 +159,8 @@ public class BrokerBean {
         }
         try {
             ContextService context = InitialContext.doLookup("java:comp/DefaultContextService");
-            IdentityStoreHandler handler =
-                    beans.select(IdentityStoreHandler.class).get();
+            IdentityStoreHandler handler = beans.select(IdentityStoreHandler.class, Default.Literal.INSTANCE)
+                    .get();
             return new ContainerUsers(
                     context.createContextualProxy(handler, IdentityStoreHandler.class), InstantSource.system());
         } catch (NamingException e) {
