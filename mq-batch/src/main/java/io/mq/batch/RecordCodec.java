@@ -25,6 +25,9 @@ public final class RecordCodec {
     /** Of a record in a batch. A decoded header takes 20 times its smallest encoding, so the record's size is no bound. */
     public static final int HEADERS_MAX = 100_000;
 
+    /** Says how many headers {@link #withBoundedHeaders} has left out. */
+    public static final String OMITTED_HEADER = "mq.headers.omitted";
+
     /** Leaves room for the headers that the broker adds to a dead letter. */
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
@@ -108,34 +111,50 @@ public final class RecordCodec {
     }
 
     /**
-     * Refuses a record that not everybody could read: one that is no protobuf message, whose text is not UTF-8, or
-     * that has too many headers.
+     * Refuses a record that not everybody could read: one that is no protobuf message, or whose text is not UTF-8.
      *
      * @param in the record, of which nothing is left afterwards
      * @throws InvalidBatchException saying what is wrong, and with which header
      */
     public static void requireReadable(ByteBuffer in) {
-        requireHeaders(walk(in, true), DECODED_HEADERS_MAX);
+        walk(in, true);
     }
 
-    /** As {@link #requireReadable}, for a record that a producer sends. */
+    /** As {@link #requireReadable}, for a record that a producer sends: also refuses too many headers. */
     static void requirePublishable(ByteBuffer in) {
-        requireHeaders(walk(in, true), HEADERS_MAX);
-    }
-
-    private static void requireHeaders(int found, int max) {
-        if (found > max) {
-            throw new InvalidBatchException("it has %d headers, at most %d are allowed".formatted(found, HEADERS_MAX));
+        int headers = walk(in, true);
+        if (headers > HEADERS_MAX) {
+            throw new InvalidBatchException(
+                    "it has %d headers, at most %d are allowed".formatted(headers, HEADERS_MAX));
         }
     }
 
     /**
-     * Whether decoding a record would take too much memory. Does not look into one that is too short for that.
-     *
-     * @throws InvalidBatchException where it looks, and the bytes are not a record
+     * Returns a stored record in a form that takes bounded memory to decode: as it is or, if it has too many headers, with
+     * the last {@link #HEADERS_MAX} of them and {@link #OMITTED_HEADER}. The last are kept because
+     * a time to live and a dead letter's headers are added at the end.
      */
-    public static boolean hasTooManyHeaders(ByteBuffer source) {
-        return source.remaining() > 2 * DECODED_HEADERS_MAX && walk(source.duplicate(), false) > DECODED_HEADERS_MAX;
+    public static ByteBuffer withBoundedHeaders(ByteBuffer source) {
+        // A header takes at least two bytes.
+        int headers =
+                source.remaining() > 2 * DECODED_HEADERS_MAX && isRecord(source) ? walk(source.duplicate(), false) : 0;
+        if (headers <= DECODED_HEADERS_MAX) {
+            return source;
+        }
+        int surplus = headers - HEADERS_MAX;
+        Record marker =
+                new Record(Optional.empty(), EMPTY, List.of(new Header(OMITTED_HEADER, Integer.toString(surplus))));
+        ByteBuffer out = ByteBuffer.allocate(sizeOf(marker) + source.remaining());
+        encode(marker, out);
+        for (ByteBuffer in = source.slice(); in.hasRemaining(); ) {
+            int start = in.position();
+            int tag = Varint.get(in);
+            skip(in, tag);
+            if (tag != HEADER || surplus-- <= 0) {
+                out.put(in.slice(start, in.position() - start));
+            }
+        }
+        return out.flip();
     }
 
     /** Whether {@link #decode} can read these bytes; text that is not UTF-8 does not keep it from that. */

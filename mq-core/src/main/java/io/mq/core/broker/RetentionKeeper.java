@@ -73,9 +73,8 @@ final class RetentionKeeper {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
-        // Queues drop their ready messages below the start that is asked for, even where the log cannot follow. So the
-        // new
-        // start is asked for only once copying has shown to work.
+        // Queues drop their ready messages below the requested start, even if the log cannot advance that far.
+        // So the new start is requested only after a copy has succeeded.
         long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
         if (free > log.start()) {
             advance(shard, id, free);

@@ -128,7 +128,7 @@ public final class BatchCutter {
             return true;
         }
         examinedBytes += batch.uncompressedSize();
-        List<ByteBuffer> records = BatchRecords.of(sieve.topic(), partition, batch);
+        List<ByteBuffer> records = BatchRecords.asStored(sieve.topic(), partition, batch);
         int first = (int) (fromOffset - batch.baseOffset());
         for (int at = first; at <= records.size(); at++) {
             if (at == records.size() || !admits(batch, records, at)) {
@@ -143,10 +143,9 @@ public final class BatchCutter {
 
     private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
         ByteBuffer record = records.get(number);
-        // The broker cannot afford to decode so many headers, but the consumer may.
         return RecordCodec.isRecord(record)
-                && (RecordCodec.hasTooManyHeaders(record)
-                        || sieve.admits(batch, record, attempts.of(batch.baseOffset() + number)));
+                && sieve.admits(
+                        batch, RecordCodec.withBoundedHeaders(record), attempts.of(batch.baseOffset() + number));
     }
 
     private boolean tryKeep(RecordBatch batch) {

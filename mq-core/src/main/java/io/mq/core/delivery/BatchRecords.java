@@ -2,11 +2,13 @@ package io.mq.core.delivery;
 
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.util.AbstractList;
 import java.util.List;
 
 /** The records of stored batches, for those who want messages. */
@@ -20,13 +22,30 @@ public final class BatchRecords {
      * Each record's bytes. None where the producer has compressed something else: the checksum is right, but there is
      * nothing to deliver, now or ever, and the offsets are passed over.
      */
-    public static List<ByteBuffer> of(Topic topic, PartitionId partition, RecordBatch batch) {
+    static List<ByteBuffer> asStored(Topic topic, PartitionId partition, RecordBatch batch) {
         try {
             return batch.records();
         } catch (InvalidBatchException e) {
             unreadable(topic, partition, batch.baseOffset(), batch.nextOffset() - 1, e);
             return List.of();
         }
+    }
+
+    /** As {@link #asStored}, for callers that decode the records: each {@linkplain RecordCodec#withBoundedHeaders with bounded headers}. */
+    public static List<ByteBuffer> of(Topic topic, PartitionId partition, RecordBatch batch) {
+        List<ByteBuffer> records = asStored(topic, partition, batch);
+        // A view, because a batch may have millions of records.
+        return new AbstractList<>() {
+            @Override
+            public ByteBuffer get(int number) {
+                return RecordCodec.withBoundedHeaders(records.get(number));
+            }
+
+            @Override
+            public int size() {
+                return records.size();
+            }
+        };
     }
 
     /** Says that offsets are passed over, from the first to the last: nobody will ever read what their producer sent. */

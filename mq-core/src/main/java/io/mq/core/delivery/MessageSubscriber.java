@@ -2,7 +2,6 @@ package io.mq.core.delivery;
 
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -43,9 +42,6 @@ public interface MessageSubscriber extends Subscriber {
                 ByteBuffer record = records.get(number);
                 int size = record.remaining();
                 try {
-                    if (RecordCodec.hasTooManyHeaders(record)) {
-                        throw new InvalidBatchException("it has more than " + RecordCodec.HEADERS_MAX + " headers");
-                    }
                     if (slice.sieve().admits(batch, record, slice.attempts().of(offset))) {
                         if (!hasRoom(size)) {
                             return new PartitionSlice.Taken(offset, messages, bytes, unreadable);

@@ -60,8 +60,8 @@ public final class Sieve {
             for (ByteBuffer record : batch.records()) {
                 if (TtlHeader.mayBeIn(record)
                         && RecordCodec.isRecord(record)
-                        && !RecordCodec.hasTooManyHeaders(record)
-                        && Expiry.of(topic, RecordCodec.decode(record), 0) != Expiry.NEVER) {
+                        && Expiry.of(topic, RecordCodec.decode(RecordCodec.withBoundedHeaders(record)), 0)
+                                != Expiry.NEVER) {
                     return true;
                 }
             }

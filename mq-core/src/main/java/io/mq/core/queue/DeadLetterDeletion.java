@@ -49,9 +49,8 @@ final class DeadLetterDeletion {
                         letters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
         backlogs.forEach(this::requireNoRedrive);
-        // The first copy may fail and has destroyed nothing. Truncating then forgets the dead messages, so that none
-        // can be
-        // redriven any more, and the second copy takes those that were redriven in between.
+        // If the first copy fails, nothing has been destroyed. Truncating then forgets the dead messages, so
+        // that none can be redriven any more. The second copy takes those that were redriven in between.
         return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
     }
 

@@ -180,8 +180,7 @@ final class StoredRecords {
         try {
             return read(log, place, READ_BYTES);
         } catch (IOException e) {
-            // The damage may lie after the wanted batch, where the file is cut short or a later batch cannot be
-            // decrypted.
+            // The damage may lie after the wanted batch: a truncated file, or a batch that cannot be decrypted.
             return read(log, place, 1);
         }
     }

@@ -206,8 +206,8 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
-        // A shard without the catalog gives no ids. This is its record of the deletion, by which a start frees the
-        // disk.
+        // Only the catalog's shard assigns ids. In the others, this makes hasDeleted true for the topic,
+        // so that a start may delete its directory.
         nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);

@@ -8,6 +8,8 @@ import com.sun.management.ThreadMXBean;
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
 import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
 import io.mq.batch.Records;
 import io.mq.core.broker.Fetched;
 import io.mq.core.delivery.RecordingSubscriber;
@@ -17,6 +19,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.filter.Filter;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import io.mq.core.message.Expiry;
 import io.mq.core.queue.Settlement.Action;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Direction;
@@ -192,15 +195,44 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void compressedRecordWithTooManyHeadersIsSkipped() {
-        List<Record.Header> headers = Collections.nCopies(150_000, new Record.Header("", ""));
-        publish(
-                0,
-                Compression.ZSTD,
-                2,
-                i -> i == 0 ? new Record(Optional.empty(), Records.bytes(""), headers) : record("b"));
+    void storedRecordWithTooManyHeadersIsDeliveredWithItsLastOnes() {
+        Record.Header last = new Record.Header("last", "1");
+        List<Record.Header> headers = new ArrayList<>(Collections.nCopies(149_999, new Record.Header("", "")));
+        headers.add(last);
+        Record crowded = new Record(Optional.of(Records.bytes("k")), Records.bytes("a"), headers);
+        publish(0, Compression.ZSTD, 2, i -> i == 0 ? crowded : record("b"));
 
-        assertThat(texts(receive(2))).containsExactly("b");
-        assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly("b");
+        List<LeasedMessage> received = receive(1);
+        assertThat(texts(received)).containsExactly("a");
+        Record delivered = received.get(0).message().record();
+        assertThat(delivered.key()).isEqualTo(crowded.key());
+        assertThat(delivered.headers().size()).isEqualTo(100_001);
+        assertThat(delivered.headers().get(0)).isEqualTo(new Record.Header("mq.headers.omitted", "50000"));
+        assertThat(delivered.headers().get(100_000)).isEqualTo(last);
+        assertThat(texts(receive(1))).containsExactly("b");
+        assertThat(fetch(0, 1)).extracting(message -> text(message.record())).containsExactly("a");
+
+        settle(received, Action.REJECT);
+        await().untilAsserted(
+                        () -> assertThat(fixture.fetch(TOPIC + ".dlq", 0, 0)).containsExactly("a"));
+    }
+
+    @Test
+    void fetchOfBatchesReturnsAllHeadersAndNoExpiredRecordHoweverManyItHas() {
+        List<Record.Header> headers = Collections.nCopies(150_000, new Record.Header("", ""));
+        Record crowded = new Record(Optional.empty(), Records.bytes("a"), headers);
+        Duration ttl = Duration.ofSeconds(1);
+        publish(0, Compression.ZSTD, 1, i -> Expiry.withTtl(crowded, ttl));
+        publish(0, Compression.ZSTD, 2, i -> i == 0 ? Expiry.withTtl(record("b"), ttl) : crowded);
+
+        fixture.passTime(ttl);
+
+        RecordBatch left = RecordBatch.wrap(fixture.broker()
+                .reader()
+                .fetchBatches(TOPIC, 0, 0, 1 << 20, Duration.ZERO)
+                .join()
+                .batches());
+        assertThat(left.baseOffset()).isEqualTo(2);
+        assertThat(RecordCodec.decode(left.records().get(0)).headers().size()).isEqualTo(150_000);
     }
 }
