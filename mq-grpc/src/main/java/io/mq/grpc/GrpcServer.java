@@ -121,7 +121,8 @@ public final class GrpcServer implements Closeable {
             Server server = builder(config, loops, outlets, memory)
                     .protocolNegotiator(ConnectionStart.of(tls.server()))
                     .addServices(localServices(admin, health, lasting))
-                    .fallbackHandlerRegistry(new Routing(broker, queue, forwarding))
+                    .fallbackHandlerRegistry(
+                            new Routing(broker, new LargePublishes(memory, loops).in(queue), forwarding))
                     .addTransportFilter(forwarding)
                     .addTransportFilter(new ClientConnections(outlets))
                     .intercept(calls)

@@ -302,9 +302,10 @@ class LimitsTest {
             calls.add(server.futures()
                     .publish(Requests.message("t", new byte[200 << 10]).build()));
         }
-        // Five fit into a mebibyte; fewer, where some are ended that have not arrived as a whole.
+        // Two fit into half of the journal's mebibyte, and five wait in that of the requests; fewer, if some arrive
+        // together.
         await().during(Duration.ofMillis(300))
-                .until(() -> calls.stream().filter(Future::isDone).count() >= 12 - 5);
+                .until(() -> calls.stream().filter(Future::isDone).count() >= 12 - 7);
         List<Future<PublishResponse>> refused =
                 calls.stream().filter(Future::isDone).toList();
         List<Future<PublishResponse>> waiting =

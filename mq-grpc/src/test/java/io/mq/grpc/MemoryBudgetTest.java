@@ -10,11 +10,16 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.proto.FetchRequest;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
 import io.mq.proto.SettleRequest;
 import io.mq.proto.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -107,6 +112,37 @@ class MemoryBudgetTest {
 
             await().until(() -> account(Share.GRPC_REQUESTS).used() == 0);
         }
+    }
+
+    @Test
+    void largePublishesWaitForTheJournalInsteadOfBeingRefused() throws Exception {
+        MemoryAccount journal = account(Share.JOURNAL);
+        MemoryAccount requests = account(Share.GRPC_REQUESTS);
+        PublishRequest request = Requests.message("t", new byte[1_000_000]).build();
+        int bytes = request.getSerializedSize();
+        List<Future<PublishResponse>> calls = new ArrayList<>();
+        server.disk().holdForces();
+        while ((calls.size() + 1L) * bytes <= journal.limit() / 2) {
+            calls.add(server.futures().publish(request));
+            await().until(() -> journal.used() > calls.size() * 1_000_000L);
+        }
+        // This leaves the journal no room for another.
+        journal.charge(journal.limit() / 2);
+
+        Future<PublishResponse> cancelled = server.futures().publish(request);
+        calls.add(server.futures().publish(request));
+        await().until(() -> requests.used() == 2L * bytes);
+        cancelled.cancel(true);
+        await().until(() -> requests.used() == bytes);
+        journal.release(journal.limit() / 2);
+        server.disk().releaseForces();
+
+        for (Future<PublishResponse> call : calls) {
+            assertThat(call.get().getMessageId()).isNotEmpty();
+        }
+        assertThat(server.publish("t", "next").getOffset()).isEqualTo(calls.size());
+        assertThat(requests.used()).isZero();
+        assertThat(journal.refusals()).isZero();
     }
 
     @ParameterizedTest

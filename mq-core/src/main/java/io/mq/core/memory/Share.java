@@ -13,7 +13,7 @@ public enum Share {
     QUEUE_STATE(true, "unsettled and dead messages of queue groups"),
     BATCH_CACHE(true, "pieces of large batches that are read message by message"),
     TAIL_CACHE(true, "the newest batches"),
-    GRPC_REQUESTS(false, "gRPC requests that are still arriving"),
+    GRPC_REQUESTS(false, "gRPC requests that are still arriving or wait for the journal"),
     GRPC_RESPONSES(false, "large gRPC responses that wait for their clients"),
     GRPC_BUFFERS(false, "small gRPC responses that wait for their clients"),
     FORWARDING(false, "gRPC requests that are forwarded to another node");

@@ -1,0 +1,216 @@
+package io.mq.grpc;
+
+import io.grpc.Context;
+import io.grpc.Detachable;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.MemoryAccount.Reservation;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
+import io.mq.proto.MessageQueueServiceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/**
+ * Makes large Publish and PublishBatch calls take turns, because the journal's share would refuse the third 8 MiB message on a
+ * small heap. Like publish streams, they use half of that share. The others wait unparsed in direct memory, charged to
+ * {@link Share#GRPC_REQUESTS}. Requests that gRPC has decompressed, or that were read for their shard, are on the heap already
+ * and do not wait.
+ */
+final class LargePublishes {
+
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private static final Set<String> METHODS = Set.of(
+            MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
+
+    /** Not part of the budget: the journal charges the same bytes again, and small commands must not queue behind these. */
+    private final MemoryAccount turns;
+
+    private final MemoryAccount requests;
+    private final EventLoops loops;
+
+    LargePublishes(MemoryBudget memory, EventLoops loops) {
+        this.turns = new MemoryAccount(Share.JOURNAL, memory.limits().of(Share.JOURNAL) / 2);
+        this.requests = memory.account(Share.GRPC_REQUESTS);
+        this.loops = loops;
+    }
+
+    ServerServiceDefinition in(ServerServiceDefinition service) {
+        return RawMethods.each(
+                service,
+                method ->
+                        METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? inTurns(method) : method);
+    }
+
+    @SuppressWarnings("unchecked") // The handler gets only what its own marshaller has parsed.
+    private <A> ServerMethodDefinition<Object, A> inTurns(ServerMethodDefinition<?, A> typed) {
+        ServerMethodDefinition<Object, A> method = (ServerMethodDefinition<Object, A>) typed;
+        MethodDescriptor<Object, A> descriptor = method.getMethodDescriptor();
+        return ServerMethodDefinition.create(
+                descriptor.toBuilder(new Reader(descriptor), descriptor.getResponseMarshaller())
+                        .build(),
+                (call, headers) -> new Call<>(call, descriptor).start(method, headers));
+    }
+
+    /** A request whose buffers are no longer gRPC's to free. */
+    private record Unparsed(InputStream stream, int bytes) {
+
+        void close() {
+            try {
+                stream.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private record Reader(MethodDescriptor<Object, ?> method) implements Marshaller<Object> {
+
+        @Override
+        public InputStream stream(Object request) {
+            return method.streamRequest(request);
+        }
+
+        @Override
+        public Object parse(InputStream stream) {
+            if (stream instanceof Detachable buffers && RawBytes.length(stream) > SMALL_BYTES) {
+                InputStream detached = buffers.detach();
+                return new Unparsed(detached, RawBytes.length(detached));
+            }
+            return method.parseRequest(stream);
+        }
+    }
+
+    /** Confined to the call's event loop, except for {@link #close}. */
+    private final class Call<A> extends SimpleForwardingServerCall<Object, A> {
+
+        private final MethodDescriptor<Object, A> parser;
+
+        /** Null unless a large request has arrived and has not been parsed. */
+        private Unparsed held;
+
+        private int chargedBytes;
+        private volatile Reservation turn;
+
+        Call(ServerCall<Object, A> call, MethodDescriptor<Object, A> parser) {
+            super(call);
+            this.parser = parser;
+        }
+
+        Listener<Object> start(ServerMethodDefinition<Object, A> method, Metadata headers) {
+            Listener<Object> handler = method.getServerCallHandler().startCall(this, headers);
+            return new SimpleForwardingServerCallListener<>(handler) {
+                @Override
+                public void onMessage(Object request) {
+                    // The handler refuses a second request only if it has seen the first.
+                    parseHeld(handler);
+                    if (request instanceof Unparsed large) {
+                        held = large;
+                    } else {
+                        handler.onMessage(request);
+                    }
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (held == null) {
+                        handler.onHalfClose();
+                    } else {
+                        awaitTurn(handler);
+                    }
+                }
+
+                @Override
+                public void onCancel() {
+                    endTurn();
+                    dropHeld();
+                    handler.onCancel();
+                }
+
+                @Override
+                public void onComplete() {
+                    endTurn();
+                    dropHeld();
+                    handler.onComplete();
+                }
+            };
+        }
+
+        private void awaitTurn(Listener<Object> handler) {
+            turn = turns.reserve(held.bytes);
+            if (turn.isGranted()) {
+                publish(handler);
+                return;
+            }
+            // The InboundBudget has just released these bytes, and refuses arriving requests when too many wait.
+            chargedBytes = held.bytes;
+            requests.charge(chargedBytes);
+            Executor loop = loops.current();
+            Runnable publishing = Context.current().wrap(() -> publish(handler));
+            var unused = turn.granted(loop).thenRunAsync(publishing, loop);
+        }
+
+        private void publish(Listener<Object> handler) {
+            if (held == null) {
+                // The call ended while it waited.
+                return;
+            }
+            try {
+                parseHeld(handler);
+                handler.onHalfClose();
+            } catch (RuntimeException e) {
+                // After a wait this runs outside gRPC's handler, so it must report failures itself.
+                StatusMapping.close(this, e);
+            }
+        }
+
+        private void parseHeld(Listener<Object> handler) {
+            if (held != null) {
+                Object request;
+                try {
+                    request = parser.parseRequest(held.stream);
+                } finally {
+                    dropHeld();
+                }
+                handler.onMessage(request);
+            }
+        }
+
+        private void dropHeld() {
+            if (held != null) {
+                held.close();
+                held = null;
+                requests.release(chargedBytes);
+                chargedBytes = 0;
+            }
+        }
+
+        /** The turn ends before the response is written, so that nobody waits for a client that does not read. */
+        @Override
+        public void close(Status status, Metadata trailers) {
+            endTurn();
+            super.close(status, trailers);
+        }
+
+        private void endTurn() {
+            Reservation taken = turn;
+            if (taken != null) {
+                taken.close();
+            }
+        }
+    }
+}
