@@ -14,6 +14,9 @@ final class MemoryShares {
     /** A share admits one request that does not fit, and corrects estimates later: the largest message, twice. */
     private static final long OVERSHOOT_BYTES_MAX = 2L * Topic.MESSAGE_BYTES_MAX;
 
+    /** A body that is larger than its share passes alone, and is charged for the four copies that REST makes of it. */
+    private static final long LARGEST_BODY_BYTES = 4L * Topic.MESSAGE_BYTES_MAX;
+
     private MemoryShares() {}
 
     private static Pattern gauge(String name) {
@@ -25,6 +28,7 @@ final class MemoryShares {
         Map<String, Long> limits = byShare(LIMIT, metrics);
         // The budget reserves half as much again for queues, in which paused partitions go on slowly.
         limits.computeIfPresent("queue-state", (share, limit) -> limit + limit / 2);
+        limits.replaceAll((share, limit) -> share.startsWith("http-") ? Math.max(limit, LARGEST_BODY_BYTES) : limit);
         return byShare(USED, metrics).entrySet().stream()
                 .filter(used ->
                         used.getValue() - OVERSHOOT_BYTES_MAX > limits.getOrDefault(used.getKey(), Long.MAX_VALUE))

@@ -12,6 +12,8 @@ class MemorySharesTest {
                 # TYPE mq_memory_limit_bytes gauge
                 mq_memory_limit_bytes{share="journal"} 3.3554432E7
                 mq_memory_limit_bytes{share="queue-state"} 4.194304E7
+                mq_memory_limit_bytes{share="http-requests"} 9678328.0
+                mq_memory_used_bytes{share="http-requests"} 3.35553E7
                 mq_memory_used_bytes{share="journal"} 4.194304E7
                 mq_memory_used_bytes{share="queue-state"} 2.42221056E8
                 """;
