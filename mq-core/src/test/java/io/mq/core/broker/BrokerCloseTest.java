@@ -101,7 +101,7 @@ class BrokerCloseTest {
         });
         await().until(() -> threads().stream()
                 .anyMatch(thread -> !before.contains(thread)
-                        && thread.getName().startsWith("mq-close")
+                        && thread.getName().equals("mq: closing the broker")
                         && thread.getState() == Thread.State.WAITING));
         disk.open();
         assertThat(closing).succeedsWithin(SOON);

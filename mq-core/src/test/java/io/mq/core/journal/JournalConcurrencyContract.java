@@ -124,10 +124,16 @@ public abstract class JournalConcurrencyContract {
             race(
                     thread -> {
                         CompletableFuture<Boolean> last;
+                        int submitted = 0;
                         do {
                             last = journal.submit(command("c" + thread));
                             futures.add(last);
                             futures.add(journal.view(position -> position));
+                            // Each view costs an fsync, so an unbounded backlog could outlast the deadline of the
+                            // close.
+                            if (++submitted % 20 == 0) {
+                                await(last);
+                            }
                         } while (!last.isCompletedExceptionally());
                     },
                     none -> journal.close());
