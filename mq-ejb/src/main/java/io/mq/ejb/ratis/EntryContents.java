@@ -9,6 +9,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -127,19 +128,22 @@ final class EntryContents implements StateMachine.DataApi {
      * @param current where the engine's files are
      * @param start the first index that the checkpoint does not hold
      * @param last index in the log
+     * @return completes when that is done; never, if this is closed first
      */
-    void forget(Path current, long start, long last) {
-        CompletableFuture.delayedExecutor(PURGE_MILLIS, TimeUnit.MILLISECONDS, writer)
-                .execute(() -> {
+    CompletableFuture<Void> forget(Path current, long start, long last) {
+        Executor afterPurge = CompletableFuture.delayedExecutor(PURGE_MILLIS, TimeUnit.MILLISECONDS, writer);
+        return CompletableFuture.runAsync(
+                () -> {
                     try {
                         forgetDeleted(current, start, last);
                     } catch (IOException e) {
                         LOG.log(
                                 Level.DEBUG,
-                                "What the log has forgotten stays on the disk until the next checkpoint",
+                                "Payloads of purged entries stay on the disk until the next checkpoint",
                                 e);
                     }
-                });
+                },
+                afterPurge);
     }
 
     /** The engine forces no deletion: after a power cut it would have entries again, and no content for them. */

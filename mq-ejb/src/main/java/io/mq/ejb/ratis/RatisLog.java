@@ -170,7 +170,7 @@ final class RatisLog implements RaftLog {
             // Ratis refuses while the log opens or closes, or a snapshot is installed. The next checkpoint asks again.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
-                    .thenRun(() -> contents.forget(current.toPath(), through.index() + 1, last));
+                    .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
         } catch (IOException | IllegalStateException e) {
             LOG.log(Level.DEBUG, "The log is not open", e);
         }

@@ -55,7 +55,7 @@ class EntryContentsTest {
     }
 
     private void forgetIt() {
-        contents.forget(CURRENT, 2, 1);
+        contents.forget(CURRENT, 2, 1).join();
         contents.close();
     }
 
