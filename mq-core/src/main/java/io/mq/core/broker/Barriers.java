@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.command.BarrierCommand;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FirstOffsets;
 import io.mq.core.delivery.GroupStarts;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;

@@ -8,6 +8,7 @@ import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupRecord;

@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.Levels;
 import io.mq.core.delivery.GroupAssigner;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;

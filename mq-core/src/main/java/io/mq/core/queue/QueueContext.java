@@ -6,7 +6,9 @@ import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.Verdict;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.DeliveryState;
@@ -54,7 +56,18 @@ record QueueContext(
         return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
     }
 
-    /** The same for what ends with a command. It waits while earlier steps, or their commands, fill the background share. */
+    /**
+     * As {@link #read}, for a read that changes nothing. A queue's state names a dead letter or copy a moment before its log shows
+     * it, so a read that comes too early is repeated.
+     */
+    <T> CompletableFuture<T> query(Supplier<T> reading) {
+        return Attempts.of(
+                () -> read(reading),
+                failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.NOT_LEADER,
+                Failures::cause);
+    }
+
+    /** As {@link #read}, for work that ends with a command. It waits while earlier steps, or their commands, fill the background share. */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
         MemoryAccount.Reservation step = background.reserve(STEP_HEAP_BYTES);
         return step.granted(Runnable::run)

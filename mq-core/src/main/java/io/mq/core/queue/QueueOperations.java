@@ -49,7 +49,7 @@ public final class QueueOperations {
             String topic, String group, MessagePlace message, Supplier<List<MemberDescription>> members) {
         return context.host()
                 .caughtUp()
-                .thenCompose(done -> context.read(() -> new Explainer(
+                .thenCompose(done -> context.query(() -> new Explainer(
                                 context, dispatchers, context.state().requireTopic(topic), group)
                         .explain(message, members.get())));
     }
@@ -57,7 +57,7 @@ public final class QueueOperations {
     public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
         return context.upToDate(group, topicName)
                 .thenCompose(
-                        topic -> context.read(() -> new Browser(context, dispatchers, topic, group).list(request)));
+                        topic -> context.query(() -> new Browser(context, dispatchers, topic, group).list(request)));
     }
 
     /** The next unsettled messages, of any queue group, that retention has removed from the partition itself. */
@@ -67,7 +67,7 @@ public final class QueueOperations {
         }
         return context.host()
                 .caughtUp()
-                .thenCompose(done -> context.read(() ->
+                .thenCompose(done -> context.query(() ->
                         new KeptMessages(context, context.state().requireTopic(topic), partition).read(fromOffset)));
     }
 
@@ -157,7 +157,7 @@ public final class QueueOperations {
         context.memory().requireRoomToEdit();
         return new Copier(context)
                 .edit(topic, backlog.id(), item, change)
-                .thenCompose(isEdited -> context.read(() -> backlog.find(message.offset())
+                .thenCompose(isEdited -> context.query(() -> backlog.find(message.offset())
                         .filter(edited -> isEdited)
                         .flatMap(edited -> new Browser(context, dispatchers, topic, group).show(backlog, edited))
                         .orElseThrow(notFound)));

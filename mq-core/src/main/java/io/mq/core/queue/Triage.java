@@ -106,7 +106,7 @@ public final class Triage {
     private CompletableFuture<List<MessagePlace>> selectAmong(
             List<MessagePlace> named, DeliveryState state, FailureFilter filter) {
         return context.upToDate(group, topic)
-                .thenCompose(found -> context.read(() -> named.stream()
+                .thenCompose(found -> context.query(() -> named.stream()
                         .distinct()
                         .filter(place -> find(found, place)
                                 .filter(item -> item.status().shown() == state)

@@ -1,7 +1,5 @@
-package io.mq.core.broker;
+package io.mq.core.error;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -11,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Tries again, for some seconds, what does no harm when it is done twice. */
-final class Attempts {
+public final class Attempts {
 
     private static final int MAX = 10;
     private static final Duration BETWEEN = Duration.ofMillis(200);
@@ -20,9 +18,9 @@ final class Attempts {
 
     /**
      * @param isInVain whether a failure is one after which another attempt may do better
-     * @return fails with {@link io.mq.core.error.Reason#NOT_LEADER} where all were in vain
+     * @return fails with {@link Reason#NOT_LEADER} where all were in vain
      */
-    static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain) {
+    public static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain) {
         return of(
                 attempt,
                 isInVain,
@@ -30,7 +28,7 @@ final class Attempts {
     }
 
     /** @param verdict makes the failure of all attempts out of the last one's */
-    static <T> CompletableFuture<T> of(
+    public static <T> CompletableFuture<T> of(
             Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain, UnaryOperator<Throwable> verdict) {
         return next(attempt, isInVain, verdict, MAX);
     }
