@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,12 +34,31 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
 
     /** Names and values of all headers, in UTF-8. */
     public int headerBytes() {
-        return RecordCodec.headersSize(headers);
+        return headers instanceof EncodedHeaders encoded ? encoded.textBytes() : RecordCodec.headersSize(headers);
     }
 
     /** What an unusual number of headers takes of the heap beyond their text; 0 for most records. */
     public int headerOverheadBytes() {
         return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;
+    }
+
+    /** Its size and its {@linkplain #headerOverheadBytes overhead}. */
+    public int heapBytes() {
+        return sizeInBytes() + headerOverheadBytes();
+    }
+
+    /** The value of the last header of this name, or null. */
+    public String lastHeaderValue(String name) {
+        if (headers instanceof EncodedHeaders encoded) {
+            return encoded.lastValue(name);
+        }
+        String value = null;
+        for (Header header : headers) {
+            if (header.name().equals(name)) {
+                value = header.value();
+            }
+        }
+        return value;
     }
 
     boolean hasTtl() {
@@ -53,10 +73,22 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** This record with more headers, in the place of those that have their names. */
     public Record with(List<Header> more) {
         Set<String> names = more.stream().map(Header::name).collect(Collectors.toSet());
+        List<Header> kept = without(header -> names.contains(header.name())).headers();
         return new Record(
                 key,
                 payload,
-                Stream.concat(headers.stream().filter(header -> !names.contains(header.name())), more.stream())
-                        .toList());
+                kept instanceof EncodedHeaders encoded
+                        ? encoded.followedBy(more)
+                        : Stream.concat(kept.stream(), more.stream()).toList());
+    }
+
+    /** This record without some of its headers. */
+    public Record without(Predicate<Header> isRemoved) {
+        return new Record(
+                key,
+                payload,
+                headers instanceof EncodedHeaders encoded
+                        ? encoded.without(isRemoved)
+                        : headers.stream().filter(isRemoved.negate()).toList());
     }
 }

@@ -31,6 +31,9 @@ public final class RecordCodec {
     /** Leaves room for the headers that the broker adds to a dead letter. */
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
+    /** Up to so many headers are decoded at once, which is faster for whoever reads them twice and takes about 128 KiB. */
+    private static final int EAGER_HEADERS_MAX = 1024;
+
     private static final int PAYLOAD = 2 << 3 | 2;
     private static final int HEADER = 3 << 3 | 2;
     private static final int KEY = 6 << 3 | 2;
@@ -38,6 +41,8 @@ public final class RecordCodec {
     private static final int ENTRY_VALUE = 2 << 3 | 2;
 
     private static final int VARINT_BYTES_MAX = 10;
+
+    private static final long NON_ASCII_BITS = 0x8080808080808080L;
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -74,6 +79,24 @@ public final class RecordCodec {
      * @throws InvalidBatchException where the bytes are not a record
      */
     public static Record decode(ByteBuffer source) {
+        return decode(source, Integer.MAX_VALUE);
+    }
+
+    /** As {@link #decode}, but very many headers share the bytes of {@code source} too, as {@link EncodedHeaders}. */
+    public static Record decodeCompactly(ByteBuffer source) {
+        return decode(source, EAGER_HEADERS_MAX);
+    }
+
+    /** Whether {@link #decodeCompactly} leaves the headers encoded; false where the bytes are not a record. */
+    public static boolean hasManyHeaders(ByteBuffer source) {
+        try {
+            return source.remaining() > 2 * EAGER_HEADERS_MAX && walk(source.duplicate(), false) > EAGER_HEADERS_MAX;
+        } catch (InvalidBatchException e) {
+            return false;
+        }
+    }
+
+    private static Record decode(ByteBuffer source, int eagerHeadersMax) {
         ByteBuffer in = source.slice();
         Optional<ByteBuffer> key = Optional.empty();
         ByteBuffer payload = EMPTY;
@@ -84,6 +107,9 @@ public final class RecordCodec {
                 case PAYLOAD -> payload = lengthDelimited(in);
                 case KEY -> key = Optional.of(lengthDelimited(in));
                 case HEADER -> {
+                    if (headers.size() == eagerHeadersMax) {
+                        return decodeWithEncodedHeaders(source.slice());
+                    }
                     headers = headers.isEmpty() ? new ArrayList<>(4) : headers;
                     headers.add(decodeHeader(lengthDelimited(in)));
                 }
@@ -91,6 +117,44 @@ public final class RecordCodec {
             }
         }
         return new Record(key, payload, List.copyOf(headers));
+    }
+
+    private static Record decodeWithEncodedHeaders(ByteBuffer in) {
+        Optional<ByteBuffer> key = Optional.empty();
+        ByteBuffer payload = EMPTY;
+        int[] index = new int[walk(in.duplicate(), false) * EncodedHeaders.COLUMNS];
+        for (int row = 0; in.hasRemaining(); ) {
+            int tag = Varint.get(in);
+            switch (tag) {
+                case PAYLOAD -> payload = lengthDelimited(in);
+                case KEY -> key = Optional.of(lengthDelimited(in));
+                case HEADER -> {
+                    indexHeader(in, index, row);
+                    row += EncodedHeaders.COLUMNS;
+                }
+                default -> skip(in, tag);
+            }
+        }
+        return new Record(key, payload, new EncodedHeaders(in, index));
+    }
+
+    private static void indexHeader(ByteBuffer in, int[] index, int row) {
+        index[row + EncodedHeaders.ENTRY] = in.position();
+        // A missing name or value is empty, and still needs a position within the entry.
+        index[row + EncodedHeaders.NAME] = in.position();
+        index[row + EncodedHeaders.VALUE] = in.position();
+        int end = length(in) + in.position();
+        while (in.position() < end) {
+            int tag = Varint.get(in);
+            if (tag != ENTRY_NAME && tag != ENTRY_VALUE) {
+                skip(in, tag);
+                continue;
+            }
+            int length = length(in);
+            index[row + (tag == ENTRY_NAME ? EncodedHeaders.NAME : EncodedHeaders.VALUE)] = in.position();
+            index[row + (tag == ENTRY_NAME ? EncodedHeaders.NAME_LENGTH : EncodedHeaders.VALUE_LENGTH)] = length;
+            in.position(in.position() + length);
+        }
     }
 
     /**
@@ -107,7 +171,7 @@ public final class RecordCodec {
             }
         }
         // Something else comes first or follows, perhaps another payload.
-        return decode(source).payload();
+        return decodeCompactly(source).payload();
     }
 
     /**
@@ -207,6 +271,9 @@ public final class RecordCodec {
 
     private static boolean isUtf8(ByteBuffer in, int end) {
         int at = in.position();
+        while (at + Long.BYTES <= end && (in.getLong(at) & NON_ASCII_BITS) == 0) {
+            at += Long.BYTES;
+        }
         while (at < end && in.get(at) >= 0) {
             at++;
         }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,59 @@ class RecordCodecTest {
         Record record =
                 Records.record("key", "payload", new Header("a", "1"), new Header("a", "2"), new Header("", ""));
         assertThat(roundTrip(record)).isEqualTo(record);
+    }
+
+    private static Record withManyHeaders() {
+        return Records.record(
+                "key",
+                "payload",
+                IntStream.range(0, 2000)
+                        .mapToObj(i -> new Header("ä" + i % 1500, i % 7 == 0 ? "" : "€" + i))
+                        .toArray(Header[]::new));
+    }
+
+    @Test
+    void manyHeadersStayEncodedAndReadAsDecodedOnes() {
+        Record record = withManyHeaders();
+        Record compact = RecordCodec.decodeCompactly(encoded(record));
+
+        assertThat(((EncodedHeaders) compact.headers()).copy()).isEqualTo(record.headers());
+        assertThat(compact).isEqualTo(record);
+        assertThat(compact.heapBytes()).isEqualTo(record.heapBytes());
+        assertThat(compact.lastHeaderValue("ä1")).isEqualTo("€1501");
+        assertThat(compact.lastHeaderValue("ä")).isNull();
+        assertThat(encoded(compact)).isEqualTo(encoded(record));
+    }
+
+    @Test
+    void encodedHeadersMayLackNameAndValue() {
+        int[] emptyEntries =
+                IntStream.range(0, 4000).map(i -> i % 2 == 0 ? 0x1A : 0).toArray();
+        EncodedHeaders headers = (EncodedHeaders)
+                RecordCodec.decodeCompactly(bytes(emptyEntries)).headers();
+
+        assertThat(headers.copy()).hasSize(2000).containsOnly(new Header("", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 5, 12, 13, 20})
+    void byteThatIsNotUtf8IsFoundAnywhereInAValue(int fromEnd) {
+        ByteBuffer bytes = encoded(new Record(Optional.empty(), bytes(), List.of(new Header("h", "v".repeat(20)))));
+        bytes.put(bytes.limit() - fromEnd, (byte) 0xFF);
+
+        assertThatThrownBy(() -> RecordCodec.requireReadable(bytes)).hasMessageContaining("not UTF-8");
+    }
+
+    @Test
+    void encodedHeadersAreReplacedAndRemovedAsDecodedOnes() {
+        Record record = withManyHeaders();
+        Record compact = RecordCodec.decodeCompactly(encoded(record));
+        List<Header> more = List.of(new Header("ä3", "replaced"), new Header("new", "added"));
+
+        assertThat(compact.with(more)).isEqualTo(record.with(more));
+        assertThat(compact.without(header -> header.value().isEmpty()).headers())
+                .isInstanceOf(EncodedHeaders.class)
+                .isEqualTo(record.without(header -> header.value().isEmpty()).headers());
     }
 
     @Test

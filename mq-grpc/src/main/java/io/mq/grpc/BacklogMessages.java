@@ -53,11 +53,11 @@ final class BacklogMessages {
                 .build();
     }
 
-    /** About the size of the response. */
+    /** About the memory that the response takes. */
     static int bytes(Listing listing) {
         return listing.messages().stream()
-                .mapToInt(listed -> listed.message().record().sizeInBytes()
-                        + listed.original().map(Record::sizeInBytes).orElse(0))
+                .mapToInt(listed -> listed.message().record().heapBytes()
+                        + listed.original().map(Record::heapBytes).orElse(0))
                 .sum();
     }
 
@@ -66,7 +66,10 @@ final class BacklogMessages {
                 .setMessage(QueueMessages.toProto(listed.message()))
                 .setExplanation(toProto(listed.explanation()));
         listed.original().map(RecordMessages::content).ifPresent(original -> {
-            answer.getOriginalBuilder().setPayload(original.getPayload()).putAllHeaders(original.getHeadersMap());
+            answer.getOriginalBuilder()
+                    .setPayload(original.getPayload())
+                    .putAllHeaders(original.getHeadersMap())
+                    .setUnknownFields(original.getUnknownFields());
             if (original.hasKey()) {
                 answer.getOriginalBuilder().setKey(original.getKey());
             }

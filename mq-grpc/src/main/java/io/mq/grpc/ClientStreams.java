@@ -19,11 +19,13 @@ import java.util.function.Function;
 final class ClientStreams {
 
     private final Channel connection;
+    private final SendRoom.Connection room;
 
     /** Null until there was a call that may send large messages. */
     private Http2Connection.PropertyKey outletKey;
 
-    ClientStreams(Channel connection) {
+    ClientStreams(Channel connection, SendRoom.Connection room) {
+        this.room = room;
         this.connection = connection;
     }
 
@@ -71,6 +73,10 @@ final class ClientStreams {
             }
             super.onWindowUpdateRead(context, id, bytes);
         }
+    }
+
+    SendRoom.Connection room() {
+        return room;
     }
 
     Channel socket() {

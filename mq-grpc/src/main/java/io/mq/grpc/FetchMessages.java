@@ -65,10 +65,10 @@ final class FetchMessages {
         return request.getMessagesMax() == 0 ? PEEK_MESSAGES : request.getMessagesMax();
     }
 
-    /** About the size of the response. */
+    /** About the memory that the response takes. */
     static int bytes(Fetched fetched) {
         return fetched.messages().stream()
-                .mapToInt(message -> message.record().sizeInBytes())
+                .mapToInt(message -> message.record().heapBytes())
                 .sum();
     }
 

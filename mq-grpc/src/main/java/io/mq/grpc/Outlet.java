@@ -28,7 +28,7 @@ final class Outlet {
     private volatile boolean isUsingRoom;
 
     /** @param resetStream ends the call and frees what waits for its socket */
-    Outlet(SendRoom room, SendBuffers buffers, ServerCall<?, ?> call, Runnable resetStream) {
+    Outlet(SendRoom.Connection room, SendBuffers buffers, ServerCall<?, ?> call, Runnable resetStream) {
         this.buffers = buffers;
         this.call = call;
         this.resetStream = resetStream;

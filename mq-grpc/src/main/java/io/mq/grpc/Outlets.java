@@ -67,7 +67,7 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel connection = (Channel) accepted;
         Ends ends = new Ends(connection.localAddress(), connection.remoteAddress());
-        ClientStreams streams = new ClientStreams(connection);
+        ClientStreams streams = new ClientStreams(connection, room.connection());
         connections.put(ends, streams);
         connection.closeFuture().addListener(closed -> connections.remove(ends, streams));
         context.fireChannelRead(connection);
@@ -98,7 +98,7 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
         ClientStreams streams = streams(call.getAttributes());
         // A connection that is closed ends its calls by itself.
         return streams == null
-                ? new Outlet(room, buffers, call, () -> {})
-                : streams.open(reset -> new Outlet(room, buffers, call, reset));
+                ? new Outlet(room.connection(), buffers, call, () -> {})
+                : streams.open(reset -> new Outlet(streams.room(), buffers, call, reset));
     }
 }

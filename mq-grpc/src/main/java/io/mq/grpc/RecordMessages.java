@@ -3,6 +3,9 @@ package io.mq.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
+import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
@@ -131,6 +134,9 @@ final class RecordMessages {
 
     /** The stored bytes are the answer's own fields 2, 3 and 6. */
     private static Message.Builder content(ByteBuffer record) {
+        if (RecordCodec.hasManyHeaders(record)) {
+            return decodedContent(record);
+        }
         CodedInputStream in = CodedInputStream.newInstance(record);
         try {
             Message.Builder content = Message.newBuilder().mergeFrom(in);
@@ -138,15 +144,33 @@ final class RecordMessages {
             return content.clearToken();
         } catch (IOException e) {
             // Or the record has fields that are unknown in one, and something else in an answer.
-            RecordCodec.requireReadable(record.duplicate());
-            return content(RecordCodec.decode(record));
+            return decodedContent(record);
         }
+    }
+
+    private static Message.Builder decodedContent(ByteBuffer record) {
+        RecordCodec.requireReadable(record.duplicate());
+        return content(RecordCodec.decodeCompactly(record));
     }
 
     static Message.Builder content(Record record) {
         Message.Builder content = Message.newBuilder().setPayload(ByteString.copyFrom(record.payload()));
         record.key().ifPresent(key -> content.setKey(ByteString.copyFrom(key)));
+        if (record.headers() instanceof EncodedHeaders encoded) {
+            return content.setUnknownFields(asField(encoded));
+        }
         record.headers().forEach(header -> content.putHeaders(header.name(), header.value()));
         return content;
+    }
+
+    /** On the wire this equals the map of headers, which would take several times the heap. */
+    private static UnknownFieldSet asField(EncodedHeaders headers) {
+        UnknownFieldSet.Field.Builder entries = UnknownFieldSet.Field.newBuilder();
+        for (int number = 0; number < headers.size(); number++) {
+            entries.addLengthDelimited(UnsafeByteOperations.unsafeWrap(headers.entry(number)));
+        }
+        return UnknownFieldSet.newBuilder()
+                .addField(Message.HEADERS_FIELD_NUMBER, entries.build())
+                .build();
     }
 }

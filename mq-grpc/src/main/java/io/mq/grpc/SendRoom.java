@@ -18,6 +18,8 @@ import java.util.function.LongSupplier;
  * the socket has taken any of it. A call that finds no room waits for its turn. One that holds room while its client
  * takes nothing is ended, if others wait. Smaller pieces count in the {@link SendBuffers}.
  *
+ * <p>Connections take turns, one call each. A connection that had a call ended comes after all others for a while.
+ *
  * <p>Safe for use by any thread.
  */
 final class SendRoom {
@@ -27,6 +29,9 @@ final class SendRoom {
 
     /** The same while many do. */
     static final Duration STUCK_MIN = Duration.ofSeconds(2);
+
+    /** How long a connection comes last after a call of it was ended. Limited, so that its other calls do not starve. */
+    static final Duration DEMOTION = Duration.ofMinutes(1);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -41,8 +46,11 @@ final class SendRoom {
     /** Those that hold room, in the order in which they got it. */
     private final Set<Place> holders = new LinkedHashSet<>();
 
-    /** Those that wait for room, in their order. */
-    private final Set<Place> waiting = new LinkedHashSet<>();
+    /** The connections that have waiting calls, in the order of their turns. */
+    private final Set<Connection> turns = new LinkedHashSet<>();
+
+    /** The same for demoted connections, which are served only while {@link #turns} is empty. */
+    private final Set<Connection> lastTurns = new LinkedHashSet<>();
 
     private enum State {
         /** Neither has room nor waits for some. */
@@ -60,14 +68,9 @@ final class SendRoom {
         this.nanoTime = nanoTime;
     }
 
-    /**
-     * The place of a call, outside at first.
-     *
-     * @param onAdmitted run by any thread when the call no longer waits
-     * @param onStuck run by any thread to end the call at once, which then has to {@link Place#end}
-     */
-    Place place(Runnable onAdmitted, Runnable onStuck) {
-        return new Place(onAdmitted, onStuck);
+    /** To be called once for each connection; it need not be closed. */
+    Connection connection() {
+        return new Connection();
     }
 
     void startOn(ScheduledExecutorService scheduler) {
@@ -79,9 +82,10 @@ final class SendRoom {
     void endStuck() {
         List<Place> stuck = new ArrayList<>();
         List<Place> unused = new ArrayList<>();
+        List<Place> admitted;
         Duration limit;
         synchronized (this) {
-            if (waiting.isEmpty()) {
+            if (turns.isEmpty() && lastTurns.isEmpty()) {
                 return;
             }
             limit = stuckLimit();
@@ -95,10 +99,15 @@ final class SendRoom {
                 } else if (isStuck && !holder.isEnding) {
                     holder.isEnding = true;
                     stuck.add(holder);
+                    holder.connection.demote(now);
                 }
                 needed -= isStuck || holder.isEnding ? holder.bytes : 0;
             }
+            List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
+            // Another call may be first now, and fit.
+            admitted = admit();
         }
+        admitted.forEach(place -> place.onAdmitted.run());
         unused.forEach(Place::leave);
         stuck.forEach(place -> place.onStuck.run());
         if (!stuck.isEmpty()) {
@@ -119,12 +128,14 @@ final class SendRoom {
     /** Admits those whose turn it is; the caller tells them, without the lock. */
     private List<Place> admit() {
         List<Place> admitted = new ArrayList<>();
-        for (Iterator<Place> first = waiting.iterator(); first.hasNext(); ) {
-            Place next = first.next();
+        while (!turns.isEmpty() || !lastTurns.isEmpty()) {
+            Connection first = (turns.isEmpty() ? lastTurns : turns).iterator().next();
+            Place next = first.waiting.iterator().next();
             if (!memory.tryAcquire(next.bytes)) {
                 break;
             }
-            first.remove();
+            first.waiting.remove(next);
+            first.queueAgain(first.isDemoted);
             waitingBytes -= next.bytes;
             holders.add(next);
             next.movedNanos = nanoTime.getAsLong();
@@ -134,9 +145,72 @@ final class SendRoom {
         return admitted;
     }
 
+    /** The calls of one connection. Guarded by the room's lock. */
+    final class Connection {
+
+        /** In the order in which they came. */
+        private final Set<Place> waiting = new LinkedHashSet<>();
+
+        private boolean isDemoted;
+        private long demotedNanos;
+
+        private Connection() {}
+
+        /**
+         * The place of a call, outside at first.
+         *
+         * @param onAdmitted run by any thread when the call no longer waits
+         * @param onStuck run by any thread to end the call at once, which then has to {@link Place#end}
+         */
+        Place place(Runnable onAdmitted, Runnable onStuck) {
+            return new Place(this, onAdmitted, onStuck);
+        }
+
+        private void add(Place place) {
+            waiting.add(place);
+            queue().add(this);
+            if (isDemoted) {
+                restoreIfDue(nanoTime.getAsLong());
+            }
+        }
+
+        private boolean remove(Place place) {
+            boolean wasWaiting = waiting.remove(place);
+            if (waiting.isEmpty()) {
+                queue().remove(this);
+            }
+            return wasWaiting;
+        }
+
+        private void demote(long now) {
+            demotedNanos = now;
+            queueAgain(true);
+        }
+
+        private void restoreIfDue(long now) {
+            if (now - demotedNanos > DEMOTION.toNanos()) {
+                queueAgain(false);
+            }
+        }
+
+        /** Goes to the end of a queue, if it still has waiting calls. */
+        private void queueAgain(boolean asDemoted) {
+            queue().remove(this);
+            isDemoted = asDemoted;
+            if (!waiting.isEmpty()) {
+                queue().add(this);
+            }
+        }
+
+        private Set<Connection> queue() {
+            return isDemoted ? lastTurns : turns;
+        }
+    }
+
     /** The place of one call, which has one message at a time in the room. */
     final class Place {
 
+        private final Connection connection;
         private final Runnable onAdmitted;
         private final Runnable onStuck;
 
@@ -151,7 +225,8 @@ final class SendRoom {
 
         private boolean isEnding;
 
-        private Place(Runnable onAdmitted, Runnable onStuck) {
+        private Place(Connection connection, Runnable onAdmitted, Runnable onStuck) {
+            this.connection = connection;
             this.onAdmitted = onAdmitted;
             this.onStuck = onStuck;
         }
@@ -181,7 +256,7 @@ final class SendRoom {
                 remove();
                 bytes = messageBytes;
                 waitingBytes += messageBytes;
-                waiting.add(this);
+                connection.add(this);
                 state = State.WAITING;
                 admitted = admit();
             }
@@ -238,7 +313,7 @@ final class SendRoom {
         private void remove() {
             if (holders.remove(this)) {
                 memory.release(bytes);
-            } else if (waiting.remove(this)) {
+            } else if (connection.remove(this)) {
                 waitingBytes -= bytes;
             }
         }

@@ -19,7 +19,11 @@ class SendRoomTest {
     private final List<String> events = new ArrayList<>();
 
     private SendRoom.Place place(String name) {
-        return room.place(() -> events.add(name + " admitted"), () -> events.add(name + " ended"));
+        return place(room.connection(), name);
+    }
+
+    private SendRoom.Place place(SendRoom.Connection connection, String name) {
+        return connection.place(() -> events.add(name + " admitted"), () -> events.add(name + " ended"));
     }
 
     private SendRoom.Place sending(String name, int bytes) {
@@ -51,6 +55,41 @@ class SendRoomTest {
         assertThat(first.isWaiting()).isFalse();
         assertThat(first.enter(60)).as("the room that it waited for").isTrue();
         assertThat(place("third").enter(31)).isFalse();
+    }
+
+    @Test
+    void connectionsTakeTurns() {
+        SendRoom.Place holder = sending("holder", MAX);
+        SendRoom.Connection busy = room.connection();
+        for (int i = 0; i < 3; i++) {
+            assertThat(place(busy, "busy " + i).enter(10)).isFalse();
+        }
+        assertThat(place("other").enter(10)).isFalse();
+
+        holder.leave();
+        assertThat(events).containsExactly("busy 0 admitted", "other admitted", "busy 1 admitted", "busy 2 admitted");
+    }
+
+    @Test
+    void connectionThatHasStalledComesLastForAWhile() {
+        SendRoom.Connection stalled = room.connection();
+        SendRoom.Place stuck = place(stalled, "stuck");
+        assertThat(stuck.enter(MAX)).isTrue();
+        stuck.sending();
+        assertThat(place(stalled, "sibling").enter(MAX)).isFalse();
+        SendRoom.Place healthy = place("healthy");
+        assertThat(healthy.enter(MAX)).isFalse();
+
+        pass(SendRoom.STUCK_MAX);
+        stuck.end();
+        assertThat(events).containsExactly("stuck ended", "healthy admitted");
+
+        nanos.addAndGet(SendRoom.DEMOTION.toNanos());
+        healthy.sending();
+        pass(Duration.ZERO);
+        assertThat(place("later").enter(MAX)).isFalse();
+        healthy.leave();
+        assertThat(events).containsExactly("stuck ended", "healthy admitted", "sibling admitted");
     }
 
     @Test

@@ -64,7 +64,7 @@ final class MessageJson {
 
     /** The memory of a decoded message and of its JSON, but for the encoded key and payload. */
     static long heapBytes(Record record) {
-        return (long) MESSAGE_OVERHEAD_BYTES + record.sizeInBytes();
+        return (long) MESSAGE_OVERHEAD_BYTES + record.heapBytes();
     }
 
     static List<Header> headersOf(Map<String, String> headers) {

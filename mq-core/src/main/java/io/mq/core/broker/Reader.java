@@ -356,6 +356,6 @@ public final class Reader {
             return Optional.empty();
         }
         return Optional.of(new Fetched.Message(
-                offset, Instant.ofEpochMilli(batch.appendTimeMillis()), RecordCodec.decode(record)));
+                offset, Instant.ofEpochMilli(batch.appendTimeMillis()), RecordCodec.decodeCompactly(record)));
     }
 }

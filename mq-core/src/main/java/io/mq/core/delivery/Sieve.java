@@ -60,7 +60,7 @@ public final class Sieve {
             for (ByteBuffer record : batch.records()) {
                 if (TtlHeader.mayBeIn(record)
                         && RecordCodec.isRecord(record)
-                        && Expiry.of(topic, RecordCodec.decode(RecordCodec.withBoundedHeaders(record)), 0)
+                        && Expiry.of(topic, RecordCodec.decodeCompactly(RecordCodec.withBoundedHeaders(record)), 0)
                                 != Expiry.NEVER) {
                     return true;
                 }
@@ -79,7 +79,7 @@ public final class Sieve {
         if (filter.isAll() && !TtlHeader.mayBeIn(encoded)) {
             return true;
         }
-        Record record = RecordCodec.decode(encoded);
+        Record record = RecordCodec.decodeCompactly(encoded);
         long time = batch.appendTimeMillis();
         return Expiry.of(topic, record, time) > nowMillis && filter.matches(record, time, attempt);
     }

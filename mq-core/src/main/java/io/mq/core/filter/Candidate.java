@@ -8,13 +8,7 @@ record Candidate(Record record, long appendTimeMillis, long attempt) {
 
     /** The value of the last header of this name, or null. */
     String header(String name) {
-        String value = null;
-        for (Record.Header header : record.headers()) {
-            if (header.name().equals(name)) {
-                value = header.value();
-            }
-        }
-        return value;
+        return record.lastHeaderValue(name);
     }
 
     /** Null where the message has none. */

@@ -28,6 +28,10 @@ public final class Expiry {
     /** By the shorter of the topic's and the message's time to live. A dead letter's own does not count. */
     public static long of(Topic topic, Record record, long appendTimeMillis) {
         long expiry = of(topic, appendTimeMillis);
+        // Spares decoding very many headers.
+        if (record.lastHeaderValue(HEADER) == null) {
+            return expiry;
+        }
         for (Record.Header header : record.headers()) {
             if (header.name().equals(HEADER)
                     && MILLIS.matcher(header.value()).matches()

@@ -20,10 +20,7 @@ final class DeadLetter {
     private DeadLetter() {}
 
     static Record of(Record record, Topic topic, QueueId queue, Item item) {
-        List<Header> own = record.headers().stream()
-                .map(header -> renamed(header, PREFIX, EARLIER))
-                .toList();
-        return new Record(record.key(), record.payload(), own)
+        return renamed(record, PREFIX, EARLIER)
                 .with(List.of(
                         header("group", queue.group()),
                         header("topic", topic.name()),
@@ -40,6 +37,19 @@ final class DeadLetter {
         return new Header(PREFIX + name, value.toString());
     }
 
+    private static Record renamed(Record record, String prefix, String newPrefix) {
+        // Headers that are still encoded stay so.
+        if (record.headers().stream().noneMatch(header -> header.name().startsWith(prefix))) {
+            return record;
+        }
+        return new Record(
+                record.key(),
+                record.payload(),
+                record.headers().stream()
+                        .map(header -> renamed(header, prefix, newPrefix))
+                        .toList());
+    }
+
     private static Header renamed(Header header, String prefix, String newPrefix) {
         return header.name().startsWith(prefix)
                 ? new Header(newPrefix + header.name().substring(prefix.length()), header.value())
@@ -47,14 +57,9 @@ final class DeadLetter {
     }
 
     static Record contentOf(Record letter) {
-        return new Record(
-                letter.key(),
-                letter.payload(),
-                letter.headers().stream()
-                        .filter(header -> !header.name().startsWith(PREFIX)
-                                || header.name().startsWith(EARLIER))
-                        .map(header -> renamed(header, EARLIER, PREFIX))
-                        .toList());
+        Record content = letter.without(
+                header -> header.name().startsWith(PREFIX) && !header.name().startsWith(EARLIER));
+        return renamed(content, EARLIER, PREFIX);
     }
 
     static String reasonOf(Record letter) {

@@ -138,7 +138,7 @@ final class StoredRecords {
                     : ByteBuffer.allocate(bytes.remaining())
                             .put(bytes.duplicate())
                             .flip();
-            Record record = RecordCodec.decode(own);
+            Record record = RecordCodec.decodeCompactly(own);
             return Optional.of(new Stored(record, bytes.remaining() + record.headerOverheadBytes(), batch.appendedAt));
         } catch (InvalidBatchException e) {
             state.topic(place.log().topicId())

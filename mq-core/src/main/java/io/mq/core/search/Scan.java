@@ -1,5 +1,6 @@
 package io.mq.core.search;
 
+import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -129,7 +130,7 @@ final class Scan {
     private void look(Place place, RecordBatch batch, ByteBuffer encoded, Sieve sieve) {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
-            Record record = RecordCodec.decode(encoded);
+            Record record = RecordCodec.decodeCompactly(encoded);
             if (query.criteria().areMetBy(record, batch.appendTimeMillis()) && sieve.admits(batch, encoded, 1)) {
                 keep(place, batch, record);
             }
@@ -144,9 +145,9 @@ final class Scan {
         Record kept = new Record(
                 record.key().map(key -> copy(key, key.remaining())),
                 copy(record.payload(), Math.min(payloadBytes, query.payloadBytesMax())),
-                record.headers());
+                record.headers() instanceof EncodedHeaders encoded ? encoded.copy() : record.headers());
         hits.add(new Findings.Hit(place, Instant.ofEpochMilli(batch.appendTimeMillis()), kept, payloadBytes));
-        foundBytes += kept.sizeInBytes() + kept.headerOverheadBytes();
+        foundBytes += kept.heapBytes();
     }
 
     private static ByteBuffer copy(ByteBuffer bytes, int length) {
