@@ -39,7 +39,12 @@ public final class Backlog {
     /** The number of the page that has all but the slots. */
     static final long HEAD = -1;
 
-    static final int EMPTY_HEAP_BYTES = 1100;
+    /** With its entries in the shard's maps, and its head page while a checkpoint is written. */
+    static final int EMPTY_HEAP_BYTES = 1500;
+
+    /** Of the five maps that a queue may have while it has slots: keys, members, leases and two kinds of notes. */
+    static final int MAPS_HEAP_BYTES = 5 * ShrinkingMap.HEAP_BYTES;
+
     private static final List<Status> UNSETTLED =
             Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
 
@@ -392,8 +397,9 @@ public final class Backlog {
     }
 
     public synchronized Footprint footprint() {
+        int fixedBytes = EMPTY_HEAP_BYTES + (slots.isEmpty() ? 0 : MAPS_HEAP_BYTES);
         return slots.footprint()
-                .plus(Footprint.of(EMPTY_HEAP_BYTES + order.heapBytes() + history.heapBytes() + brake.heapBytes()));
+                .plus(Footprint.of(fixedBytes + order.heapBytes() + history.heapBytes() + brake.heapBytes()));
     }
 
     /** Has several views answer of one moment. */

@@ -16,6 +16,10 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
     public static final int MESSAGE_BYTES_MAX =
             Slot.HEAP_BYTES + CompactNotes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + Brake.KEY_HEAP_BYTES;
 
+    /** The most that a queue's first message adds besides. */
+    public static final int QUEUE_BYTES_MAX =
+            Backlog.EMPTY_HEAP_BYTES + Backlog.MAPS_HEAP_BYTES + Slots.PAGE_HEAP_BYTES;
+
     /** Of something that does not grow. */
     public static Footprint of(long bytes) {
         return new Footprint(bytes, bytes, 0, 0);

@@ -17,7 +17,7 @@ final class History {
 
     private record Range(long from, long to, DeliveryState end) {}
 
-    private final Deque<Range> ranges = new ArrayDeque<>();
+    private final Deque<Range> ranges = new ArrayDeque<>(0);
     private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
 
     /** Below this offset, a message that is in no range may have been in one. */

@@ -29,6 +29,10 @@ final class KeyOrder {
     /** @param slots may have some already, from a checkpoint */
     KeyOrder(Slots slots) {
         this.slots = slots;
+        if (slots.isEmpty()) {
+            // Every view of a partition that its group has yet to read comes here.
+            return;
+        }
         slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {
             link(slot);
             countLease(slot, 1);

@@ -36,7 +36,8 @@ final class RedriveJob {
 
     RedriveJob(Slots slots) {
         this.slots = slots;
-        this.selected = (int) slots.all().filter(Slot::isSelected).count();
+        this.selected =
+                slots.isEmpty() ? 0 : (int) slots.all().filter(Slot::isSelected).count();
     }
 
     void steer(RedriveCommand command) {

@@ -6,7 +6,6 @@ import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +22,9 @@ import java.util.stream.Stream;
  */
 final class Slots {
     private static final int PAGE_OFFSETS = 1024;
-    private static final int PAGE_HEAP_BYTES = 220;
+
+    /** With its entry among the changed pages. */
+    static final int PAGE_HEAP_BYTES = 300;
 
     /** Of a slot in a checkpoint's page, and again of its notes without their reason. */
     private static final int PACKED_BYTES = 24;
@@ -31,7 +33,7 @@ final class Slots {
     private static final Slot BEFORE_FIRST = new Slot(0, Slot.NO_KEY, 0, 0);
 
     private final NavigableMap<Long, Page> pages = new TreeMap<>();
-    private final Set<Long> changed = new HashSet<>();
+    private final Set<Long> changed = new TreeSet<>();
     private final int[] counts = new int[STATUSES];
 
     /** By status: no slot below this offset has it. */
@@ -260,6 +262,10 @@ final class Slots {
             nextDue = Math.min(nextDue, page.nextDue);
         }
         return due;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
     }
 
     int count(Status status) {

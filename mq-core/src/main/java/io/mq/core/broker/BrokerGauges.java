@@ -135,7 +135,7 @@ final class BrokerGauges implements Gauges {
     private Optional<Long> oldestTime(String group, Topic topic, GroupPartition partition, Map<Place, Long> times) {
         Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());
         return shards.state()
-                .backlog(group, topic, partition.partition())
+                .storedBacklog(group, topic, partition.partition())
                 .flatMap(Backlog::oldest)
                 .map(Item::appendedAt)
                 .or(() -> Optional.ofNullable(

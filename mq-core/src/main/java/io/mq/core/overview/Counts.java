@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param traffic by node, then by the topic's id
  */
-record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, Map<Key, PartitionReading> partitions) {
+record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, PartitionCounts partitions) {
 
     record Key(String group, String topic, int partition) {
         static Key of(GroupReading group, PartitionReading partition) {
@@ -34,13 +34,7 @@ record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, Map<Key, P
                         rates.topics.merge(topic, rate, Traffic::plus);
                     }
                 }));
-        partitions.forEach((key, now) -> {
-            long consumed =
-                    now.consumed() - before.partitions.getOrDefault(key, now).consumed();
-            if (consumed > 0) {
-                rates.consumed.put(key, consumed / seconds);
-            }
-        });
+        partitions.forEachAdvance(before.partitions, (key, consumed) -> rates.consumed.put(key, consumed / seconds));
         return rates;
     }
 }

@@ -64,7 +64,7 @@ public final class Sampler {
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.timeline = new Timeline(Instant.ofEpochMilli(clock.millis()));
-        this.atBeat = new Counts(nanoClock.getAsLong(), Map.of(nodeId, Map.of()), Map.of());
+        this.atBeat = new Counts(nanoClock.getAsLong(), Map.of(nodeId, Map.of()), new PartitionCounts(List.of()));
         this.atStep = atBeat;
         this.atStepBefore = atBeat;
     }
@@ -114,7 +114,7 @@ public final class Sampler {
         gathered.reports().forEach((node, report) -> traffic.put(node, report.traffic()));
         Set<String> names = gauges.groupNames();
         List<GroupReading> groups = gauges.groups(names);
-        Counts counts = new Counts(nanos, traffic, partitionsOf(groups));
+        Counts counts = new Counts(nanos, traffic, new PartitionCounts(groups));
         if (isBeat) {
             rates = counts.since(atBeat);
             atBeat = counts;
@@ -127,17 +127,13 @@ public final class Sampler {
                 groups.stream().map(this::sampleOf).toList(),
                 gathered.nodes(),
                 gathered.shards());
-        last = new Taken(sample, counts, names, nanos + reuseNanos(sample, counts));
+        last = new Taken(sample, counts, names, nanos + reuseNanos(sample));
     }
 
-    private static Map<Counts.Key, PartitionReading> partitionsOf(List<GroupReading> groups) {
-        Map<Counts.Key, PartitionReading> partitions = new HashMap<>();
-        groups.forEach(group -> group.partitions().forEach(each -> partitions.put(Counts.Key.of(group, each), each)));
-        return partitions;
-    }
-
-    private static long reuseNanos(Sample sample, Counts counts) {
-        long partitions = counts.partitions().size()
+    private static long reuseNanos(Sample sample) {
+        long partitions = sample.groups().stream()
+                        .mapToLong(group -> group.partitions().size())
+                        .sum()
                 + sample.topics().stream()
                         .mapToLong(each -> each.topic().partitions())
                         .sum();
@@ -157,7 +153,9 @@ public final class Sampler {
             Counts.Key key = Counts.Key.of(group, now);
             PartitionReading before = atStepBefore
                     .partitions()
-                    .getOrDefault(key, atStep.partitions().getOrDefault(key, now));
+                    .find(group.name(), now)
+                    .or(() -> atStep.partitions().find(group.name(), now))
+                    .orElse(now);
             partitions.add(
                     new GroupSample.Partition(now, before, rates.consumed().getOrDefault(key, 0.0)));
         }

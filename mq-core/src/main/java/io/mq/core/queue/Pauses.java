@@ -5,6 +5,8 @@ import io.mq.core.backlog.Backlog.Outlook;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Why a queue hands out nothing new of a partition, and what helps, for people. */
@@ -12,7 +14,20 @@ final class Pauses {
     private static final String MEMORY =
             "the queues of this node have as many unsettled and dead messages as mq.queues.state-bytes-max allows";
 
+    /** Of one group and topic. A lack of memory pauses all partitions of all groups, and the overview keeps these texts. */
+    private static final int NAMED_MAX = 16;
+
     private Pauses() {}
+
+    /** The first pauses of a topic, and how many others there are. */
+    static List<String> abridged(Topic topic, List<String> pauses) {
+        if (pauses.size() <= NAMED_MAX) {
+            return pauses;
+        }
+        List<String> named = new ArrayList<>(pauses.subList(0, NAMED_MAX - 1));
+        named.add("%d more partitions of topic '%s' are paused".formatted(pauses.size() - named.size(), topic.name()));
+        return List.copyOf(named);
+    }
 
     static Optional<String> of(QueueContext context, Topic topic, Backlog backlog) {
         QueueId queue = backlog.id();
@@ -57,7 +72,6 @@ final class Pauses {
     }
 
     private static String paused(Topic topic, QueueId queue, String why) {
-        return "partition %d of topic '%s' is paused: %s"
-                .formatted(queue.partition().partition(), topic.name(), why);
+        return "partition " + queue.partition().partition() + " of topic '" + topic.name() + "' is paused: " + why;
     }
 }

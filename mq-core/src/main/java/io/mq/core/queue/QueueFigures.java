@@ -17,7 +17,7 @@ import java.util.Map;
  * @param counts how many are ready, leased, delayed, blocked, parked and dead now, and how many were ever done, filtered, expired and removed
  * @param oldestAge of the oldest that is neither done nor dead; zero for none
  * @param stateBytes what its state takes of each node's heap
- * @param pauses why partitions hand out nothing new, for people
+ * @param pauses why partitions hand out nothing new, for people; of many, only the first
  */
 public record QueueFigures(
         String topic,
@@ -25,6 +25,7 @@ public record QueueFigures(
         Duration oldestAge,
         long stateBytes,
         RedriveProgress redrive,
+        int pausedPartitions,
         List<String> pauses) {
     public static final List<DeliveryState> UNSETTLED = List.of(
             DeliveryState.READY,
@@ -51,6 +52,9 @@ public record QueueFigures(
                 .flatMap(backlog -> backlog.oldest().stream())
                 .mapToLong(Item::appendedAt)
                 .reduce(now, Math::min);
+        List<String> pauses = backlogs.stream()
+                .flatMap(backlog -> Pauses.of(context, topic, backlog).stream())
+                .toList();
         return new QueueFigures(
                 topic.name(),
                 counts,
@@ -59,9 +63,8 @@ public record QueueFigures(
                         .mapToLong(backlog -> backlog.footprint().used())
                         .sum(),
                 backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus),
-                backlogs.stream()
-                        .flatMap(backlog -> Pauses.of(context, topic, backlog).stream())
-                        .toList());
+                pauses.size(),
+                Pauses.abridged(topic, pauses));
     }
 
     static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {

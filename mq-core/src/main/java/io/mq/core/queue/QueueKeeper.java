@@ -14,9 +14,9 @@ import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * What the leader of a partition does for its queues and schedules though nobody consumes: ends leases, delays and lives, buries,
@@ -27,6 +27,9 @@ public final class QueueKeeper {
 
     /** Ready messages that a queue knows by key, filter and expiry before anybody asks for them. */
     private static final int READ_AHEAD = 1000;
+
+    /** Of queues that have read nothing yet, in one step. Each holds about 2 kB, which is not charged, while it waits. */
+    private static final int FIRST_READS_MAX = 256;
 
     private final QueueContext context;
     private final Copier copier;
@@ -46,12 +49,22 @@ public final class QueueKeeper {
         StateView state = context.state();
         context.memory().measure();
         Set<QueueId> brakedNow = new HashSet<>();
+        int firstReads = 0;
         for (String group : state.queueGroups()) {
             for (Topic topic : state.topicsOf(group)) {
-                IntStream.range(0, topic.partitions())
-                        .filter(partition -> context.host().leads(topic, partition))
-                        .forEach(partition -> state.backlog(group, topic, partition)
-                                .ifPresent(backlog -> keep(topic, backlog, brakedNow)));
+                for (int partition = 0; partition < topic.partitions(); partition++) {
+                    if (!context.host().leads(topic, partition)) {
+                        continue;
+                    }
+                    Optional<Backlog> backlog = state.storedBacklog(group, topic, partition);
+                    if (backlog.isEmpty()
+                            && firstReads < FIRST_READS_MAX
+                            && wantsFirstRead(group, topic.partition(partition))) {
+                        firstReads++;
+                        backlog = state.backlog(group, topic, partition);
+                    }
+                    backlog.ifPresent(present -> keep(topic, present, brakedNow));
+                }
                 widen(group, topic);
             }
         }
@@ -65,6 +78,16 @@ public final class QueueKeeper {
                                 && context.host().leads(topic, partition.partition()))
                         .ifPresent(topic -> chores.start(
                                 "schedule", partition, () -> new DueMessages(context, topic, partition).publish())));
+    }
+
+    private boolean wantsFirstRead(String group, PartitionId partition) {
+        return context.memory().mayReadAhead()
+                && context.state()
+                        .offset(group, partition)
+                        .flatMap(begin -> context.state()
+                                .log(partition)
+                                .filter(log -> Math.max(begin.offset(), log.start()) < log.end()))
+                        .isPresent();
     }
 
     /** Only the group's home can tell a new partition from one in which the group is just beginning, or being deleted. */
@@ -104,12 +127,17 @@ public final class QueueKeeper {
     private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
         QueueId queue = backlog.id();
         Outlook outlook = backlog.outlook(context.now(), retries);
+        int wanted = readAhead(queue, outlook);
+        if (wanted == 0 && !outlook.isDue()) {
+            // The room has gone while this waited. Even an empty command would store a backlog.
+            return CompletableFuture.completedFuture(false);
+        }
         return context.intake()
                 .admit(
                         topic,
                         queue,
                         outlook,
-                        readAhead(queue, outlook),
+                        wanted,
                         admission -> context.submit(
                                 topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())))
                 .thenApply(none -> false);

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -154,7 +155,9 @@ public final class Queues {
     /** Names the damaged messages that a group of either kind is not given: those of its queues, and scheduled ones. */
     public List<String> damage(String group, Topic topic) {
         Stream<String> queued = context.state().settings(group).isQueue()
-                ? context.state().backlogs(group, topic).stream()
+                ? IntStream.range(0, topic.partitions())
+                        .boxed()
+                        .flatMap(partition -> context.state().storedBacklog(group, topic, partition).stream())
                         .flatMap(backlog -> DamageReport.of(context, topic, backlog).stream())
                 : Stream.empty();
         return Stream.concat(queued, scheduledDamage(candidate -> candidate.id() == topic.id()))

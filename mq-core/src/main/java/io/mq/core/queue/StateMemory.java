@@ -145,7 +145,8 @@ public final class StateMemory {
         int addMessages(Outlook outlook, int wanted) {
             synchronized (StateMemory.this) {
                 int count = (int) Math.min(wanted, room(outlook));
-                add(Footprint.of((long) count * Footprint.MESSAGE_BYTES_MAX));
+                int queueBytes = count > 0 && outlook.open() == 0 ? Footprint.QUEUE_BYTES_MAX : 0;
+                add(Footprint.of((long) count * Footprint.MESSAGE_BYTES_MAX + queueBytes));
                 return count;
             }
         }

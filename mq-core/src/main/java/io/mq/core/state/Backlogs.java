@@ -56,12 +56,19 @@ public final class Backlogs implements StatePart, LogUser {
 
     /** Empty where the group has not begun in the partition. Before its first command, a backlog is made for each who asks. */
     public Optional<Backlog> find(QueueId queue) {
-        return Optional.ofNullable(byId.get(queue))
+        return findStored(queue)
                 .or(() -> offsets.find(queue.group(), queue.partition()).map(start -> {
                     Backlog backlog = Backlog.beginning(queue, start.offset());
-                    logs.find(queue.partition()).ifPresent(log -> backlog.truncated(queue.partition(), log.start()));
+                    logs.find(queue.partition())
+                            .filter(log -> log.start() > start.offset())
+                            .ifPresent(log -> backlog.truncated(queue.partition(), log.start()));
                     return backlog;
                 }));
+    }
+
+    /** Empty before the backlog's first command. */
+    public Optional<Backlog> findStored(QueueId queue) {
+        return Optional.ofNullable(byId.get(queue));
     }
 
     public Footprint footprint() {

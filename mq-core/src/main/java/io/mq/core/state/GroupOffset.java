@@ -15,7 +15,17 @@ public record GroupOffset(String group, PartitionId partition, long offset, Stri
     public static final Instant NEVER = Instant.EPOCH;
 
     /** Names what a group has committed in a partition. */
-    public record Key(String group, PartitionId partition) {}
+    public record Key(String group, PartitionId partition) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key that && partition.equals(that.partition) && group.equals(that.group);
+        }
+
+        @Override
+        public int hashCode() {
+            return partition.hashWith(group);
+        }
+    }
 
     public boolean isCommitted() {
         return !committedAt.equals(NEVER);

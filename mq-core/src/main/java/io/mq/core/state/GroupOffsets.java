@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** What consumer groups have committed. Changed by the state's thread, read by any. */
 public final class GroupOffsets implements StatePart {
@@ -87,6 +88,11 @@ public final class GroupOffsets implements StatePart {
     /** How many groups have committed something. */
     public int size() {
         return byGroup.size();
+    }
+
+    /** The ids of the topics in which a group has offsets. */
+    IntStream topicIds(String group) {
+        return byGroup.getOrDefault(group, Map.of()).keySet().stream().mapToInt(PartitionId::topicId);
     }
 
     /** All that a group has committed, in the order of partitions. */

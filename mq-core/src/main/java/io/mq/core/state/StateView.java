@@ -142,9 +142,13 @@ public final class StateView {
     // --- groups ---
 
     public Optional<GroupOffset> offset(String group, PartitionId partition) {
-        return shards.stream()
-                .flatMap(shard -> shard.offsets().find(group, partition).stream())
-                .findFirst();
+        for (ShardState shard : shards) {
+            Optional<GroupOffset> offset = shard.offsets().find(group, partition);
+            if (offset.isPresent()) {
+                return offset;
+            }
+        }
+        return Optional.empty();
     }
 
     /** The latest generation of a partition in a group that this node knows of; 0 for none. */
@@ -191,8 +195,9 @@ public final class StateView {
 
     /** The topics in which a group has offsets, by name. */
     public List<Topic> topicsOf(String group) {
-        return offsets(group)
-                .map(offset -> offset.partition().topicId())
+        return shards.stream()
+                .flatMapToInt(shard -> shard.offsets().topicIds(group))
+                .boxed()
                 .distinct()
                 .flatMap(id -> topic(id).stream())
                 .sorted(Comparator.comparing(Topic::name))
@@ -210,6 +215,13 @@ public final class StateView {
     /** Empty where the group has not begun in the partition. */
     public Optional<Backlog> backlog(String group, Topic topic, int partition) {
         return shards.get(topic.shardOf(partition)).backlogs().find(new QueueId(group, topic.partition(partition)));
+    }
+
+    /** Empty also where the group has read nothing of the partition yet. Cheaper, for those who look for messages in it. */
+    public Optional<Backlog> storedBacklog(String group, Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition))
+                .backlogs()
+                .findStored(new QueueId(group, topic.partition(partition)));
     }
 
     public List<Backlog> backlogs(String group, Topic topic) {

@@ -87,7 +87,11 @@ class StateMemoryTest extends QueueFixture {
         publish(1_000, i -> record("m"));
         List<LeasedMessage> leased = receive(1_000);
 
-        settle(GROUP, leased.subList(1, 1_000), Action.NACK, StateMemoryTest::longReason);
+        settle(GROUP, leased.subList(1, 999), Action.NACK, StateMemoryTest::longReason);
+        // A measurement during a command counts its reasons twice, so wait for one that has seen a later command.
+        settle(leased.subList(999, 1_000), Action.ACK);
+        MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
+        await().until(() -> account.used() == figures().stateBytes());
         settle(GROUP, leased.subList(0, 1), Action.REJECT, StateMemoryTest::longReason);
 
         assertThat(explain(0).reason()).isEqualTo(longReason(leased.get(0).token()));

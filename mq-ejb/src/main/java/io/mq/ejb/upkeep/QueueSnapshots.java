@@ -40,7 +40,7 @@ final class QueueSnapshots {
         });
         oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
         bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
-        paused.dataPoint(StatusCollector.point(labels, queue.pauses().size()));
+        paused.dataPoint(StatusCollector.point(labels, queue.pausedPartitions()));
     }
 
     List<MetricSnapshot> build() {
