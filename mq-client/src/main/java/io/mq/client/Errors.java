@@ -62,8 +62,9 @@ final class Errors {
         String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
-        boolean isClosed =
-                description.contains(CLOSED) || (status.getCode() == Code.UNAVAILABLE && text.contains(RESET));
+        // A call that waited for a connection until its deadline quotes the last failure to connect.
+        boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
+        boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
         return isClosed ? text + " (a server with TLS does so to a client without)" : text;
     }
 

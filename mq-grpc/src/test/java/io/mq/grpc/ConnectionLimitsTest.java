@@ -162,8 +162,12 @@ class ConnectionLimitsTest {
     @Test
     void clientThatAsksWithoutEndIsDisconnected() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
-            for (int i = 0; i < 10; i++) {
-                connection.ping();
+            try {
+                for (int i = 0; i < 10; i++) {
+                    connection.ping();
+                }
+            } catch (SocketException closedMeanwhile) {
+                // The server's GOAWAY can still be read.
             }
             assertThat(connection.await(RawHttp2.GOAWAY))
                     .hasValueSatisfying(goAway -> assertThat(goAway.error()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM));
