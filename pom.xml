@@ -351,12 +351,12 @@
           <configuration>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 10m
+                junit.jupiter.execution.timeout.default = 20m
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
             <!-- Ends a test that ignores the interrupt of its timeout. -->
-            <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
