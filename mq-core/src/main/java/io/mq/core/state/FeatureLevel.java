@@ -11,7 +11,8 @@ public final class FeatureLevel implements StatePart {
     /** Numbers that a shard has one of. A shard of the first level has none. */
     public static final StateTable<String, Long> NUMBERS = new NumberRows();
 
-    private static final String LEVEL = "feature_level";
+    /** The name of the feature level among {@link #NUMBERS}. */
+    public static final String LEVEL = "feature_level";
 
     private final TableChanges<String, Long> changes = new TableChanges<>();
     private volatile int level = Levels.FIRST;

@@ -20,7 +20,7 @@ final class AccessTable extends CheckpointTable<Key, AccessEntry> {
     }
 
     @Override
-    int schemaFor(AccessEntry entry) {
+    int schemaFor(Key key, AccessEntry entry) {
         return entry.fieldBytes().length > NARROW_BYTES_MAX ? Schema.WIDE_COLUMNS : SINCE;
     }
 

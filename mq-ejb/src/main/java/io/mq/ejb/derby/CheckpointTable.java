@@ -67,22 +67,25 @@ abstract class CheckpointTable<K, V> {
     /** Reads a row: its value's columns, then its key's. */
     abstract Map.Entry<K, V> read(Columns columns) throws SQLException;
 
-    /** The first schema whose columns have room for a value. */
-    int schemaFor(V value) {
+    /** The first schema that can hold a row. */
+    int schemaFor(K key, V value) {
         return since;
     }
 
     /** The first schema that can hold this table's part of a change; 0 if it has none. */
     final int schemaForRows(StateDelta delta) {
-        return schemaForAll(delta.of(table).put().values());
+        return schemaForAll(delta.of(table).put());
     }
 
     final int schemaForRows(StateImage image) {
-        return schemaForAll(image.rows(table).values());
+        return schemaForAll(image.rows(table));
     }
 
-    private int schemaForAll(Collection<V> values) {
-        return values.stream().mapToInt(this::schemaFor).max().orElse(0);
+    private int schemaForAll(Map<K, V> rows) {
+        return rows.entrySet().stream()
+                .mapToInt(row -> schemaFor(row.getKey(), row.getValue()))
+                .max()
+                .orElse(0);
     }
 
     final StateTable<K, V> table() {

@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.Levels;
 import io.mq.core.state.FeatureLevel;
 import java.sql.SQLException;
 import java.util.List;
@@ -11,6 +12,12 @@ final class NumberTable extends CheckpointTable<String, Long> {
 
     NumberTable() {
         super(FeatureLevel.NUMBERS, SINCE, "shard_number", List.of("number_value"), List.of("name"));
+    }
+
+    /** 0.3.0 does not check the feature level of a checkpoint, so only the schema keeps it from opening one that is too new. */
+    @Override
+    int schemaFor(String name, Long number) {
+        return name.equals(FeatureLevel.LEVEL) && number >= Levels.RELEASE_0_4 ? Schema.WIDE_COLUMNS : SINCE;
     }
 
     @Override

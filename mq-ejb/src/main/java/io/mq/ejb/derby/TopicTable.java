@@ -32,7 +32,7 @@ final class TopicTable extends CheckpointTable<Integer, Topic> {
     }
 
     @Override
-    int schemaFor(Topic topic) {
+    int schemaFor(Integer key, Topic topic) {
         return topic.name().length() > Names.CHARS_MAX ? Schema.WIDE_COLUMNS : Schema.OLDEST;
     }
 

@@ -14,6 +14,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.AccessState;
 import io.mq.core.state.Catalog;
+import io.mq.core.state.FeatureLevel;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.ProducerState;
 import io.mq.core.state.ProducerStates;
@@ -123,6 +124,15 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         try (CheckpointStore store = open(directory)) {
             assertThat(store.load().rows(AccessState.ENTRIES).values()).containsExactlyInAnyOrder(small, large);
         }
+    }
+
+    @Test
+    void checkpointAtFeatureLevel8HasASchemaThat030Refuses() {
+        NumberTable numbers = new NumberTable();
+
+        assertThat(numbers.schemaFor(FeatureLevel.LEVEL, 7L)).isLessThanOrEqualTo(11);
+        assertThat(numbers.schemaFor("another_number", 8L)).isLessThanOrEqualTo(11);
+        assertThat(numbers.schemaFor(FeatureLevel.LEVEL, 8L)).isGreaterThan(11);
     }
 
     private int schemaAfterSaving(Path directory, AccessEntry entry) throws IOException, SQLException {
