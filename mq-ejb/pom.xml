@@ -149,7 +149,8 @@
         <configuration>
           <forkCount>3</forkCount>
           <systemPropertyVariables>
-            <mq.test.fork>${surefire.forkNumber}</mq.test.fork>
+            <!-- Without the zero, Maven would evaluate the placeholder to nothing before Surefire sees it. -->
+            <mq.test.fork>0${surefire.forkNumber}</mq.test.fork>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -10,11 +10,11 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Ports for nodes that listen on the loopback interface. */
 public final class LoopbackPorts {
 
-    /** For each of the processes that run tests at the same time, five at the most: what one is given, another is not. */
-    private static final int RANGE = 5_000;
+    /** For each of the processes that run tests at the same time, six at the most: what one is given, another is not. */
+    private static final int RANGE = 4_000;
 
     /** All are below those that a system gives to outgoing connections, of which there are many and at any time. */
-    private static final int FIRST = 2_000 + Integer.getInteger("mq.test.fork", 1) * RANGE;
+    private static final int FIRST = 2_000 + Integer.parseInt(System.getProperty("mq.test.fork", "1")) * RANGE;
 
     /** So many that were given before are not given again: whoever has them may be about to listen. */
     private static final int REMEMBERED = 1_000;

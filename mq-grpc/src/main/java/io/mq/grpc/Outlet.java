@@ -73,14 +73,16 @@ final class Outlet {
 
     /**
      * Whether a message of this size may be sent now; if not, the call waits until it may. A consumer that keeps up gets
-     * pieces of {@link FrameSize#MAX} anyway, so these need no room until memory is short.
+     * pieces of {@link FrameSize#MAX} anyway, so these need no room until memory is short. Smaller messages need it when a
+     * fan-out fills the {@link SendBuffers} before any socket has had its turn.
      */
     boolean hasRoom(int bytes) {
-        return hasRoom(bytes, isMemoryShort() || place.isAdmitted() ? FrameSize.MIN : FrameSize.MAX);
+        return hasRoom(bytes, isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
     }
 
     private boolean hasRoom(int bytes, int freeBytesMax) {
-        isUsingRoom = bytes > freeBytesMax;
+        boolean isTight = buffers.isNearlyFull() || place.isAdmitted();
+        isUsingRoom = bytes > (isTight ? SendBuffers.SHORT_READY_BYTES : freeBytesMax);
         return !isUsingRoom || place.enter(bytes);
     }
 

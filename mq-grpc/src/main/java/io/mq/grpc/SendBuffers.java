@@ -24,7 +24,7 @@ final class SendBuffers {
     private static final Logger LOG = System.getLogger(SendBuffers.class.getName());
 
     /** What a call may buffer while memory is short. */
-    private static final int SHORT_READY_BYTES = 4 << 10;
+    static final int SHORT_READY_BYTES = 4 << 10;
 
     /** Netty's objects around a message, which outweigh a small one. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
@@ -40,6 +40,11 @@ final class SendBuffers {
 
     boolean isShort() {
         return memory.isHalfFull();
+    }
+
+    /** Whether messages should wait in the {@link SendRoom} instead, before calls have to be reset here. */
+    boolean isNearlyFull() {
+        return memory.used() >= memory.limit() / 4 * 3;
     }
 
     /** @param sentBytes how much the call has written so far */
@@ -86,7 +91,9 @@ final class SendBuffers {
         private final LongSupplier sentBytes;
 
         /** gRPC's default, unless the handler sets another. */
-        private int readyBytes = 32 << 10;
+        private int wantedReadyBytes = 32 << 10;
+
+        private int readyBytes = wantedReadyBytes;
 
         private long messages;
 
@@ -104,16 +111,27 @@ final class SendBuffers {
 
         @Override
         public void setOnReadyThreshold(int bytes) {
+            wantedReadyBytes = bytes;
+            useThreshold(bytes);
+        }
+
+        private void useThreshold(int bytes) {
             readyBytes = bytes;
             super.setOnReadyThreshold(bytes);
         }
 
         @Override
         public void sendMessage(A message) {
+            if (readyBytes < wantedReadyBytes && !isShort()) {
+                useThreshold(wantedReadyBytes);
+            }
             long before = sentBytes.getAsLong();
             super.sendMessage(message);
             messages++;
-            long bytes = outlet.isSending() ? 0 : sentBytes.getAsLong() - before;
+            if (outlet.isSending()) {
+                return;
+            }
+            long bytes = sentBytes.getAsLong() - before;
             if (isUnary()) {
                 // gRPC holds a single response back until the call closes, and counts as ready meanwhile.
                 if (bytes > SHORT_READY_BYTES) {
@@ -122,7 +140,7 @@ final class SendBuffers {
             } else if (!isReady()) {
                 add(this, bytes + MESSAGE_OVERHEAD_BYTES + (charged == 0 ? earlierUnsent(before) : 0));
                 if (isShort() && readyBytes > SHORT_READY_BYTES) {
-                    setOnReadyThreshold(SHORT_READY_BYTES);
+                    useThreshold(SHORT_READY_BYTES);
                 }
                 // The event loop may have reported readiness before the charge was made.
                 releaseIfReady();

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,7 +64,7 @@ class MemoryBudgetTest {
                 : Requests.reader("t");
         MemoryAccount buffers = account(Share.GRPC_BUFFERS);
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
-            for (int i = 0; i < 100; i++) {
+            for (int i = 0; i < 200; i++) {
                 call(client, i, method, request);
                 client.endRequest(2 * i + 1);
             }
@@ -73,6 +74,20 @@ class MemoryBudgetTest {
             await().until(() -> buffers.used() <= buffers.limit());
         }
         await().until(() -> buffers.used() == 0);
+    }
+
+    @Test
+    void fanOutBeyondTheBuffersReachesEverySubscriber() throws Exception {
+        var subscribers = Stream.generate(() -> server.subscribe(Requests.reader("t")))
+                .limit(300)
+                .toList();
+        server.fill("t", 1, 60_000);
+        subscribers.forEach(subscriber -> subscriber.await(1));
+
+        server.fill("t", 3, 60_000);
+
+        assertThat(subscribers)
+                .allSatisfy(subscriber -> assertThat(subscriber.await(4)).hasSize(4));
     }
 
     @Test

@@ -57,17 +57,13 @@ final class BrokerAssembly {
     private MetadataMemory metadata;
 
     private BrokerAssembly(
-            BrokerConfig config,
-            BrokerPlatform platform,
-            DataDirectory directory,
-            BrokerThreads threads,
-            Optional<ClusterSeat> seat) {
+            BrokerConfig config, BrokerPlatform platform, DataDirectory directory, Optional<ClusterSeat> seat) {
         this.seat = seat;
         this.config = config;
         this.platform = platform;
         this.directory = directory;
-        this.threads = threads;
         this.memory = new MemoryBudget(config.memory());
+        this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
         // The cache evicts by itself, and is full after the first few batches.
         memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
         this.recoveryMemory = new RecoveryMemory(config.memory().heapBytes());
@@ -81,12 +77,11 @@ final class BrokerAssembly {
                 config.dataDirectory(),
                 platform.newNodeId(),
                 platform.clock().instant());
-        BrokerThreads threads = BrokerThreads.start(config.deliveryThreads());
-        BrokerAssembly assembly = new BrokerAssembly(config, platform, directory, threads, seat);
+        BrokerAssembly assembly = new BrokerAssembly(config, platform, directory, seat);
         try {
             return assembly.assemble(stores);
         } catch (IOException | RuntimeException e) {
-            threads.stop();
+            assembly.threads.stop();
             assembly.stores.forEach(BrokerAssembly::closeQuietly);
             closeQuietly(directory);
             throw asStartupException(e, config);

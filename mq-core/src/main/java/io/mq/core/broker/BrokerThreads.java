@@ -1,6 +1,8 @@
 package io.mq.core.broker;
 
 import io.mq.core.error.Deadlines;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.ReadPool;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,20 +35,20 @@ record BrokerThreads(
     /** One may be busy with a long checkpoint and one with a segment while the third watches the disk. */
     private static final int UPKEEP_THREADS = 3;
 
-    /** Searches take no more processors than this, however many ask. */
+    /** Searches of small batches take no more processors than this, however many ask. */
     private static final int SEARCH_THREADS = 2;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    static BrokerThreads start(int deliveryThreads) {
+    static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
         ScheduledThreadPoolExecutor upkeep = new ScheduledThreadPoolExecutor(UPKEEP_THREADS, named("mq-upkeep"));
         upkeep.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         upkeep.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         return new BrokerThreads(
-                Executors.newFixedThreadPool(deliveryThreads, named("mq-delivery")),
+                new ReadPool(deliveryThreads, named("mq-delivery"), largeReads),
                 upkeep,
                 Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
-                Executors.newFixedThreadPool(SEARCH_THREADS, named("mq-search")),
+                new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
                 Executors.newSingleThreadExecutor(named("mq-journal-files")),
                 named("mq-journal"));

@@ -22,6 +22,9 @@ import java.io.IOException;
  */
 final class RecoveryMemory {
 
+    /** The idle server, and the batches that a replay holds. */
+    private static final long RESERVED_BYTES = MemoryLimits.RESERVED_BYTES + (16 << 20);
+
     private static final long MIB = 1 << 20;
 
     /** What the advice adds, so that the node can also serve the workers that drain its queues. */
@@ -36,7 +39,7 @@ final class RecoveryMemory {
     RecoveryMemory(long heapBytes) {
         this.heapBytes = heapBytes;
         // A small heap is no reason to refuse a small state.
-        this.allowedBytes = Math.max(heapBytes - MemoryLimits.RESERVED_BYTES, heapBytes / 4);
+        this.allowedBytes = Math.max(heapBytes - RESERVED_BYTES, heapBytes / 4);
     }
 
     private static long bytesOf(Footprint footprint) {
@@ -76,7 +79,7 @@ final class RecoveryMemory {
                                 stateBytes / MIB + 1,
                                 heapBytes / MIB,
                                 allowedBytes / MIB,
-                                MemoryLimits.xmx(MemoryLimits.RESERVED_BYTES + WORKING_BYTES + stateBytes)));
+                                MemoryLimits.xmx(RESERVED_BYTES + WORKING_BYTES + stateBytes)));
     }
 
     /** Applies commands until the state is too large. From then on it only adds up what the rest may need. */

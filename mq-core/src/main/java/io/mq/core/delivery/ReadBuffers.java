@@ -1,5 +1,6 @@
 package io.mq.core.delivery;
 
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
@@ -14,7 +15,9 @@ public final class ReadBuffers implements IntFunction<ByteBuffer> {
     /** What is larger is a single large message, and not worth keeping room for. */
     private static final int BYTES_MAX = 1 << 20;
 
-    private final ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocate(0));
+    /** Soft, because hundreds of threads may be waiting to read a large batch. */
+    private final ThreadLocal<SoftReference<ByteBuffer>> buffers =
+            ThreadLocal.withInitial(() -> new SoftReference<>(null));
 
     /** An empty buffer, valid until this thread asks for the next one. */
     @Override
@@ -22,10 +25,11 @@ public final class ReadBuffers implements IntFunction<ByteBuffer> {
         if (bytes > BYTES_MAX) {
             return ByteBuffer.allocate(bytes);
         }
-        ByteBuffer buffer = buffers.get();
-        if (buffer.capacity() < bytes) {
-            buffer = ByteBuffer.allocate(Math.min(BYTES_MAX, Math.max(bytes, 2 * buffer.capacity())));
-            buffers.set(buffer);
+        ByteBuffer buffer = buffers.get().get();
+        if (buffer == null || buffer.capacity() < bytes) {
+            int doubled = buffer == null ? 0 : 2 * buffer.capacity();
+            buffer = ByteBuffer.allocate(Math.min(BYTES_MAX, Math.max(bytes, doubled)));
+            buffers.set(new SoftReference<>(buffer));
         }
         return buffer.clear().limit(bytes).slice();
     }

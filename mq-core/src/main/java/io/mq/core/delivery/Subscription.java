@@ -2,6 +2,7 @@ package io.mq.core.delivery;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.ReadPool;
 import io.mq.core.message.PartitionId;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -327,7 +328,7 @@ public final class Subscription {
                 }
                 atEnd = 0;
                 sent += some.getAsInt();
-                if (sent >= messagesMax) {
+                if (sent >= messagesMax || ReadPool.isAdmitted()) {
                     turn = (turn + 1) % inTurn.size();
                     blockedSinceNanos.set(READY);
                     return true;

@@ -16,8 +16,10 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
 
     private static final long MIB = 1 << 20;
 
-    /** The idle server, which takes 64 MiB, and what its threads are working on. */
-    public static final long RESERVED_BYTES = 80 * MIB;
+    /** What the idle server takes. */
+    public static final long RESERVED_BYTES = 64 * MIB;
+
+    private static final long LARGE_READS_BYTES_MIN = 16 * MIB;
 
     /** What the shares in {@link #HEAP_PERCENT} get together even where the heap has less left. */
     private static final long DIVIDED_BYTES_MIN = 40 * MIB;
@@ -53,7 +55,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         long tail = configuration.get(DeliverySettings.TAIL_BYTES_MAX);
         long queueState = configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX);
         long messageBytes = configuration.get(LimitSettings.MESSAGE_BYTES_MAX);
-        long fixed = RESERVED_BYTES + tail + batchCache(heapBytes);
+        long fixed = RESERVED_BYTES + tail + batchCache(heapBytes) + largeReads(heapBytes);
         long needed = fixed + withOvershoot(queueState) + Math.max(DIVIDED_BYTES_MIN, MESSAGE_COPIES * messageBytes);
         if (!configuration.isGiven(DeliverySettings.QUEUE_STATE_BYTES_MAX)) {
             queueState = Math.max(queueState, (heapBytes - needed) / 4);
@@ -68,6 +70,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         DIRECT_PERCENT.forEach((share, percent) -> bytes.put(share, heapBytes / 100 * percent));
         bytes.replaceAll((share, limit) -> isInFlight(share) ? Math.min(limit, inFlight) : limit);
         bytes.put(Share.QUEUE_STATE, queueState);
+        bytes.put(Share.LARGE_READS, largeReads(heapBytes));
         bytes.put(Share.BATCH_CACHE, batchCache(heapBytes));
         bytes.put(Share.TAIL_CACHE, tail);
 
@@ -81,7 +84,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
                                     queueState / MIB,
                                     tail / MIB,
                                     heapBytes / MIB,
-                                    xmx(needed + batchCache(2 * needed))));
+                                    xmx(needed + batchCache(2 * needed) + largeReads(2 * needed))));
         } else if (isInFlightGiven && bytes.get(Share.JOURNAL) < inFlight) {
             warning = Optional.of(
                     "mq.limits.in-flight-bytes-max (%d MiB) does not fit the heap of %d MiB, so only %d MiB may wait for the disk: remove the setting, or raise -Xmx"
@@ -93,6 +96,10 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     /** Queues stop reading ahead at their limit, but what they hold may grow by half when messages fail. */
     private static long withOvershoot(long queueStateBytes) {
         return queueStateBytes + queueStateBytes / 2;
+    }
+
+    private static long largeReads(long heapBytes) {
+        return Math.max(LARGE_READS_BYTES_MIN, Math.min(heapBytes / 16, IN_FLIGHT_BYTES_LARGEST));
     }
 
     private static long batchCache(long heapBytes) {

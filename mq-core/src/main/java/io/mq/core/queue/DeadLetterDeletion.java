@@ -83,7 +83,19 @@ final class DeadLetterDeletion {
         return copier.keep(origin, backlog, log, Long.MAX_VALUE)
                 .thenCompose(isCopied -> isCopied || !before.equals(backlog.needing(log, Long.MAX_VALUE, 1))
                         ? copy(backlog)
-                        : CompletableFuture.completedFuture(null));
+                        : failIfDamaged(before.get(0)));
+    }
+
+    /** Another replica or a backup may still have the dead letter, so a person decides whether to give the message up. */
+    private CompletableFuture<Void> failIfDamaged(Item uncopied) {
+        if (context.records().damaged().find(uncopied.content()).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.failedFuture(BrokerException.of(
+                Reason.CORRUPT_DATA,
+                "a redriven message still needs the damaged dead letter at offset %d of topic '%s'; restore its segment or skip the message, then delete the topic"
+                        .formatted(uncopied.content().offset(), letters.name()),
+                Map.of("topic", letters.name())));
     }
 
     private CompletableFuture<?> truncate(List<Backlog> backlogs) {

@@ -9,6 +9,7 @@ import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
+import io.mq.core.memory.ReadPool;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -60,7 +61,8 @@ final class StoredRecords {
     record Stored(Record record, int bytes, long appendedAt) {}
 
     /** @param records none where nobody can read them */
-    private record Batch(Place first, int count, long appendedAt, List<ByteBuffer> records, long heapBytes) {
+    private record Batch(
+            Place first, int count, int uncompressedSize, long appendedAt, List<ByteBuffer> records, long heapBytes) {
         boolean has(Place place) {
             return first.log().equals(place.log())
                     && first.offset() <= place.offset()
@@ -85,7 +87,9 @@ final class StoredRecords {
      *     DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
-        Optional<Batch> batch = remembered(place).or(() -> read(place));
+        Optional<Batch> batch = remembered(place)
+                .filter(found -> !ReadPool.needsAdmission(found.uncompressedSize))
+                .or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
     }
 
@@ -211,6 +215,7 @@ final class StoredRecords {
             batches.add(new Batch(
                     new Place(log, batch.baseOffset()),
                     batch.count(),
+                    batch.uncompressedSize(),
                     batch.appendTimeMillis(),
                     BatchRecords.of(topic, log.main(), batch),
                     heapBytes));

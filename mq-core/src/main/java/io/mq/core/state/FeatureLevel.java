@@ -2,6 +2,8 @@ package io.mq.core.state;
 
 import io.mq.core.command.Levels;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
 import io.mq.core.message.Topic;
 import java.util.Map;
 
@@ -27,16 +29,21 @@ public final class FeatureLevel implements StatePart {
     }
 
     private Integer raise(RaiseLevelCommand command) {
-        if (command.level() > Levels.NEWEST) {
-            throw new IllegalStateException(
-                    "the cluster has gone on to feature level %d, and this version of mq knows levels up to %d; start the newer one"
-                            .formatted(command.level(), Levels.NEWEST));
-        }
+        requireKnown(command.level());
         if (command.level() > level) {
             level = command.level();
             keep(LEVEL, level);
         }
         return level;
+    }
+
+    private static void requireKnown(int level) {
+        if (level > Levels.NEWEST) {
+            throw new StartupException(
+                    StartupFailure.NEWER_DATA_FORMAT,
+                    "the data has feature level %d, and this version of mq knows levels up to %d; start the newer one"
+                            .formatted(level, Levels.NEWEST));
+        }
     }
 
     /** Has the next checkpoint keep another of the shard's numbers. */
@@ -53,6 +60,7 @@ public final class FeatureLevel implements StatePart {
     public void load(StateImage image) {
         Map<String, Long> numbers = image.rows(NUMBERS);
         level = numbers.getOrDefault(LEVEL, (long) Levels.FIRST).intValue();
+        requireKnown(level);
     }
 
     @Override

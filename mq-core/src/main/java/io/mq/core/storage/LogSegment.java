@@ -3,6 +3,7 @@ package io.mq.core.storage;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NumberedFile;
+import io.mq.core.memory.ReadPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -216,20 +217,29 @@ final class LogSegment {
      */
     LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers) throws IOException {
         int end = size;
+        int from;
+        int first;
         try (OpenFiles.Lease lease = files.acquire(file)) {
-            int from = cursor.hasHintFor(baseOffset) ? cursor.position() : find(lease, cursor.nextOffset(), end);
+            from = cursor.hasHintFor(baseOffset) ? cursor.position() : find(lease, cursor.nextOffset(), end);
             if (from >= end) {
                 return LogSlice.EMPTY;
             }
             int length = Math.min(Math.max(bytesMax, RecordBatch.HEADER_BYTES), end - from);
             ByteBuffer bytes = readAt(lease, from, buffers.apply(length));
-            int first = RecordBatch.frameSize(bytes, 0);
-            if (first > bytes.limit() && first <= end - from) {
-                bytes = readAt(lease, from, buffers.apply(first));
+            first = RecordBatch.frameSize(bytes, 0);
+            if (first <= bytes.limit() || first > end - from) {
+                return sliceOf(bytes, from, cursor);
             }
-            List<RecordBatch> batches = checkedBatches(bytes, from, cursor.nextOffset());
-            return new LogSlice(baseOffset, from, batches, bytes.slice(0, LogSlice.sizeOf(batches)));
         }
+        ReadPool.admit(first);
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            return sliceOf(readAt(lease, from, buffers.apply(first)), from, cursor);
+        }
+    }
+
+    private LogSlice sliceOf(ByteBuffer bytes, int position, LogCursor cursor) throws CorruptFileException {
+        List<RecordBatch> batches = checkedBatches(bytes, position, cursor.nextOffset());
+        return new LogSlice(baseOffset, position, batches, bytes.slice(0, LogSlice.sizeOf(batches)));
     }
 
     /**

@@ -19,6 +19,14 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return batches.isEmpty();
     }
 
+    int largestUncompressedSize() {
+        int largest = 0;
+        for (RecordBatch batch : batches) {
+            largest = Math.max(largest, batch.uncompressedSize());
+        }
+        return largest;
+    }
+
     /** The first so many batches. */
     public LogSlice first(int count) {
         if (count == batches.size()) {

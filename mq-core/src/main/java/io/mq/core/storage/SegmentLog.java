@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
+import io.mq.core.memory.ReadPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -301,6 +302,17 @@ public final class SegmentLog {
      * @param buffers gives an empty buffer of a size, on the heap
      */
     public LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers)
+            throws IOException, OffsetOutOfRangeException {
+        LogSlice slice = readStored(cursor, bytesMax, buffers);
+        int largest = slice.largestUncompressedSize();
+        boolean mayWait = ReadPool.needsAdmission(largest);
+        // Dropped and read again, so that waiting threads hold no batches.
+        slice = mayWait ? LogSlice.EMPTY : slice;
+        ReadPool.admit(largest);
+        return mayWait ? readStored(cursor, bytesMax, buffers) : slice;
+    }
+
+    private LogSlice readStored(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers)
             throws IOException, OffsetOutOfRangeException {
         while (true) {
             long offset = cursor.nextOffset();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class BrokerThreadsTest {
 
-    private final BrokerThreads threads = BrokerThreads.start(2);
+    private final BrokerThreads threads = BrokerThreads.start(2, new MemoryAccount(Share.LARGE_READS, 1));
 
     /** The data directory is given back afterwards: nothing of this broker may touch it by then. */
     @Test

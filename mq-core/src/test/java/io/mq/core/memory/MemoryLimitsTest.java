@@ -42,7 +42,7 @@ class MemoryLimitsTest {
     @Test
     void queueStateGrowsWithTheHeapUnlessItIsSet() {
         assertThat(limits(SMALL_HEAP, Map.of()).of(Share.QUEUE_STATE)).isEqualTo(40 * MIB);
-        assertThat(limits(4192 * MIB, Map.of()).of(Share.QUEUE_STATE)).isBetween(900 * MIB, 1024 * MIB);
+        assertThat(limits(4192 * MIB, Map.of()).of(Share.QUEUE_STATE)).isBetween(850 * MIB, 1024 * MIB);
         assertThat(limits(4192 * MIB, Map.of("mq.queues.state-bytes-max", "1MiB"))
                         .of(Share.QUEUE_STATE))
                 .isEqualTo(MIB);
@@ -60,8 +60,8 @@ class MemoryLimitsTest {
     void settingsThatDoNotFitAreKeptWithAWarningThatNamesASufficientHeap() {
         Map<String, String> settings = Map.of("mq.limits.message-bytes-max", "128MiB");
 
-        assertThat(limits(SMALL_HEAP, settings).warning().orElseThrow()).contains("128 MiB", "234 MiB", "-Xmx935m");
-        assertThat(limits(935 * MIB / 12 * 11, settings).warning()).isEmpty();
+        assertThat(limits(SMALL_HEAP, settings).warning().orElseThrow()).contains("128 MiB", "234 MiB", "-Xmx1043m");
+        assertThat(limits(1043 * MIB / 12 * 11, settings).warning()).isEmpty();
     }
 
     @Test

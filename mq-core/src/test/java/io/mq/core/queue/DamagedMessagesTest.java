@@ -2,6 +2,7 @@ package io.mq.core.queue;
 
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
@@ -182,6 +183,21 @@ class DamagedMessagesTest extends QueueFixture {
         assertThat(texts(receive(5))).containsExactly("sound");
         awaitCount(DeliveryState.PARKED, 1);
         assertThat(problems()).singleElement().asString().contains("offset 0;");
+    }
+
+    @Test
+    void damagedDeadLetterOfARedrivenMessageIsDeletedOnlyOnceThatIsSkipped() throws IOException {
+        publish(record("<dead>"));
+        settle(receive(1), Action.REJECT);
+        redrive(RedriveRequest.Action.START);
+        flip(TOPIC + ".dlq", "0", content -> content.indexOf("<dead>"));
+
+        assertThatThrownBy(
+                        () -> fixture.broker().topics().delete(TOPIC + ".dlq").join())
+                .hasMessageContaining("damaged dead letter at offset 0");
+
+        assertThat(skip(0)).isOne();
+        fixture.broker().topics().delete(TOPIC + ".dlq").join();
     }
 
     @Test

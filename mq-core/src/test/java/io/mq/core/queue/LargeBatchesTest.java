@@ -26,6 +26,7 @@ import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,6 +184,34 @@ class LargeBatchesTest extends QueueFixture {
                 .isLessThan(ALLOCATED_BYTES_MAX);
         MemoryAccount cache = fixture.broker().memory().account(Share.BATCH_CACHE);
         assertThat(cache.used()).isPositive().isLessThanOrEqualTo(cache.limit());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "ZSTD"})
+    void readersOfALargeBatchWaitForMemoryAndOthersPassThem(Compression compression) throws IOException {
+        fixture.set("mq.limits.message-bytes-max", "4MiB")
+                .set("mq.journal.file-bytes", "16MiB")
+                .restart();
+        String payload = "x".repeat(3 << 20);
+        publish(0, compression, 1, i -> record(payload));
+        fixture.create("small", 1);
+        fixture.publish("small", "passes");
+        MemoryAccount largeReads = fixture.broker().memory().account(Share.LARGE_READS);
+        largeReads.charge(largeReads.limit());
+
+        var fetches = IntStream.range(0, 10)
+                .mapToObj(i -> fixture.broker().reader().fetch(TOPIC, 0, 0, 1, 1, Duration.ZERO))
+                .toList();
+        try {
+            await().until(() -> largeReads.waiting() == fetches.size());
+            assertThat(fixture.fetch("small", 0, 0)).containsExactly("passes");
+        } finally {
+            largeReads.release(largeReads.limit());
+        }
+
+        fetches.forEach(fetch ->
+                assertThat(text(fetch.join().messages().get(0).record())).isEqualTo(payload));
+        await().until(() -> largeReads.used() == 0);
     }
 
     @Test

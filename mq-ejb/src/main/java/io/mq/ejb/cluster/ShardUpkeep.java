@@ -134,10 +134,8 @@ final class ShardUpkeep {
         isStalled = whyStalled.isPresent();
         whyUnfit = whyStalled.or(seat.checksums()::whyDiverged);
         refresh(self, members, status);
-        if (isStalled) {
-            stepDown(self, status);
-        } else if (isBarredLeader(status)) {
-            handOver(members, status);
+        if (!isFit() && status.roleOf(self.peerId()) == Role.LEADER) {
+            askForSuccessor(self, members, status);
         }
         return Optional.of(status);
     }
@@ -159,12 +157,19 @@ final class ShardUpkeep {
         return Optional.of(why);
     }
 
-    /** An unfit replica may still win an election, and a stalled one never gets ready for the coordinator's handover. */
-    private void stepDown(NodeInfo self, ShardStatus status) throws IOException {
-        if (status.roleOf(self.peerId()) == Role.LEADER && status.voters().size() > 1) {
-            // Whatever comes of it, the next step looks again.
-            var unused = seat.membership().stepDown();
-        }
+    /**
+     * An unfit replica may still win an election. It has a fit voter with all of its log start the next one. Ratis transfers
+     * leadership only from a leader that has applied its first entry, which a stalled one never does; and a leader that
+     * merely steps down usually wins again, because its election timer expires before its followers' timers.
+     */
+    private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
+        Map<String, Long> lags = status.lags();
+        members.stream()
+                .filter(node -> node.mayLead() && status.voters().contains(node.peerId()))
+                .filter(node -> lags.getOrDefault(node.peerId(), Long.MAX_VALUE) == 0)
+                .findFirst()
+                .ifPresent(node ->
+                        Coordinator.ask(peers, node, new NodeRequest.Stand(shard(), self.peerId()), ASK_TIMEOUT));
     }
 
     /** A diverged replica may still win an election. It serves no client then, unless no other replica votes. */
@@ -172,16 +177,6 @@ final class ShardUpkeep {
         return status.isLeading()
                 && status.voters().size() > 1
                 && seat.checksums().whyDiverged().isPresent();
-    }
-
-    /** If it only stepped down, it might have the longest log and be the only one who can win the next election. */
-    private void handOver(List<NodeInfo> members, ShardStatus status) throws IOException {
-        Optional<String> next = status.nearest(
-                members.stream().filter(NodeInfo::mayLead).map(NodeInfo::peerId).toList());
-        if (next.isPresent()) {
-            // Whatever comes of it, the next step looks again.
-            var unused = seat.membership().transfer(next.get());
-        }
     }
 
     private void reopenWhereDue() throws IOException {

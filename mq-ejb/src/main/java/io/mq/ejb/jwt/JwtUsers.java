@@ -78,9 +78,8 @@ public final class JwtUsers implements OtherUsers, Closeable {
 
     @Override
     public CompletableFuture<Identity> verify(String token) {
+        SignedJWT jwt = parse(token);
         try {
-            // Refuses a token without a signature ("alg": "none").
-            SignedJWT jwt = SignedJWT.parse(token);
             SigningKeys known = keys.current();
             if (known.verify(jwt)) {
                 return CompletableFuture.completedFuture(identity(jwt.getJWTClaimsSet()));
@@ -91,6 +90,16 @@ public final class JwtUsers implements OtherUsers, Closeable {
             }
             return keys.reload().thenApply(reloaded -> verify(jwt, reloaded));
         } catch (ParseException | JOSEException | IllegalArgumentException e) {
+            throw malformed();
+        }
+    }
+
+    /** Refuses a token without a signature ("alg": "none"). */
+    private static SignedJWT parse(String token) {
+        try {
+            return SignedJWT.parse(token);
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus throws a NullPointerException for a header that is JSON's null.
             throw malformed();
         }
     }

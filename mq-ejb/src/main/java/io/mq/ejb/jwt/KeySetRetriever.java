@@ -29,7 +29,10 @@ final class KeySetRetriever implements ResourceRetriever {
     /** A hundred times the usual size. */
     private static final int BYTES_MAX = 1 << 20;
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    /** Cancelling closes an HTTP/1.1 connection. A dead HTTP/2 connection would be used again for every later request. */
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     private final Duration timeout;
 
     KeySetRetriever(Duration timeout) {

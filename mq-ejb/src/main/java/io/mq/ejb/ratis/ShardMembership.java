@@ -136,33 +136,13 @@ public final class ShardMembership {
         if (late.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
-        return transferTo(RaftPeerId.valueOf(peerId));
-    }
-
-    /**
-     * Gives up the leadership, also before this replica is ready to lead. Fails at once where no other voter has all of the log:
-     * this replica would win the next election again.
-     */
-    public CompletableFuture<Void> stepDown() throws IOException {
-        ShardStatus status = replica.status();
-        boolean hasSuccessor = status.nearest(status.voters())
-                .filter(peer -> status.lags().get(peer) == 0)
-                .isPresent();
-        return hasSuccessor
-                ? transferTo(null)
-                : CompletableFuture.failedFuture(
-                        new IOException("no other voter has all of the log of shard %s".formatted(replica.shard())));
-    }
-
-    /** @param next null for whichever replica wins the election */
-    private CompletableFuture<Void> transferTo(RaftPeerId next) throws IOException {
         RaftServer server = node.server();
         return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
                 node.client(),
                 server.getId(),
                 node.group(replica.shard()),
                 node.nextCall(),
-                next,
+                RaftPeerId.valueOf(peerId),
                 TRANSFER_TIMEOUT_MILLIS)));
     }
 

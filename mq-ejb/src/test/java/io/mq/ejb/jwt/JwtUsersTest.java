@@ -264,6 +264,8 @@ class JwtUsersTest {
     void tokenWithoutASignatureIsRefused() throws Exception {
         assertRefused(sign(claims(), AlgorithmIdentifiers.NONE, null, "rsa"), "nor a signed JWT");
         assertRefused("x.y.z", "nor a signed JWT");
+        // Its header is JSON's null.
+        assertRefused("bnVsbA.e30.eA", "nor a signed JWT");
     }
 
     /** Everybody knows the public key; whoever takes it for a shared secret believes everybody. */

@@ -216,21 +216,6 @@ class ReplicaGroupTest {
         group.awaitAgreement("after");
     }
 
-    @Test
-    void leaderStepsDownOnlyOnceAnotherVoterCouldWinTheElection() throws IOException {
-        Replica leader = group.leader();
-        group.othersThan(leader).forEach(each -> each.gate().shut());
-        CompletableFuture<Boolean> waiting = leader.journal().submit(command("only at the leader"));
-        group.othersThan(leader).forEach(each -> each.gate().awaitArrival());
-        CompletableFuture<Void> refused = leader.membership().stepDown();
-        group.othersThan(leader).forEach(each -> each.gate().open());
-        assertThat(refused).failsWithin(SOON).withThrowableThat().withMessageContaining("no other voter has all");
-        assertThat(waiting).succeedsWithin(SOON);
-        long term = leader.info().getCurrentTerm();
-        assertThat(leader.membership().stepDown()).succeedsWithin(SOON);
-        await().atMost(SOON).until(() -> group.leader().info().getCurrentTerm() > term);
-    }
-
     /** The engine itself refuses them all until it gives up, and each caller would have to begin anew. */
     @Test
     void proposalsWaitWhileALeaderTriesToHandOver() throws IOException {

@@ -110,6 +110,7 @@ public final class HeavyRun {
         ServerOptions server = ServerOptions.in(directory)
                 .withJvm("-Xmx256m")
                 .withJvm("-XX:+CrashOnOutOfMemoryError")
+                .withJvm("-Xlog:gc:file=" + directory.resolve("gc-%p.log") + ":utctime")
                 .with("mq.checkpoint.interval", "3s")
                 .with("mq.retention.interval", "1s")
                 .with("mq.storage.segment-bytes", "8MiB")
