@@ -145,7 +145,8 @@ bench() {
 }
 
 chaos() {
-    with_servers -Xmx1g -jar "$chaos_jar" "$@"
+    # Its optimizing compiler would take a fifth of two cores from the nodes whose delays it measures.
+    with_servers -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$chaos_jar" "$@"
 }
 
 cli() {

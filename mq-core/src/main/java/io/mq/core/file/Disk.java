@@ -43,6 +43,9 @@ public interface Disk {
      */
     void createDirectories(Path directory) throws IOException;
 
+    /** Creates a directory in one that exists, without forcing that. One that exists already is no error. */
+    void createDirectory(Path directory) throws IOException;
+
     /** Replaces {@code target} atomically. */
     void rename(Path source, Path target) throws IOException;
 

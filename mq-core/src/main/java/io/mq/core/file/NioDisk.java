@@ -84,12 +84,19 @@ public final class NioDisk implements Disk {
         }
         Path parent = directory.toAbsolutePath().getParent();
         createDirectories(parent);
+        createDirectory(directory);
+        forceDirectory(parent);
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
         try {
             Files.createDirectory(directory);
         } catch (IOException e) {
-            throw translated(directory, e);
+            if (!Files.isDirectory(directory)) {
+                throw translated(directory, e);
+            }
         }
-        forceDirectory(parent);
     }
 
     @Override

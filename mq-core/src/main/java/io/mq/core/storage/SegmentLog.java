@@ -57,6 +57,9 @@ public final class SegmentLog {
     /** Owned by the state machine's thread. Whether the log's directory is known to be there. */
     private boolean hasDirectory;
 
+    /** Whether the directory's own name is on disk. An earlier process may have created it without forcing it. */
+    private volatile boolean isDirectoryForced;
+
     /** Owned by the state machine's thread. Null when it is complete. */
     private LogRecovery recovery;
 
@@ -233,15 +236,21 @@ public final class SegmentLog {
     }
 
     private void forceNames(List<LogSegment> written) throws IOException {
+        if (!isDirectoryForced && !written.isEmpty()) {
+            storage.disk().forceDirectory(directory.getParent());
+            isDirectoryForced = true;
+        }
         if (!written.stream().allMatch(LogSegment::isNameForced)) {
             storage.disk().forceDirectory(directory);
             written.forEach(LogSegment::nameForced);
         }
     }
 
+    /** Without an fsync for each partition: one round of the journal may have the first messages of thousands. */
     private void createDirectory() throws IOException {
         if (!hasDirectory) {
-            storage.disk().createDirectories(directory);
+            storage.disk().createDirectories(directory.getParent());
+            storage.disk().createDirectory(directory);
             hasDirectory = true;
         }
     }

@@ -2,6 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.storage.LogTail.Placed;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -42,10 +43,19 @@ final class TailCache {
         int at = position;
         for (RecordBatch batch : batches) {
             if (batch.sizeInBytes() + OVERHEAD_BYTES <= bytesMax / BATCHES_MIN) {
-                add(new Kept(tail, new Placed(batch, segmentBase, at)));
+                add(new Kept(tail, new Placed(detached(batch), segmentBase, at)));
             }
             at += batch.sizeInBytes();
         }
+    }
+
+    /** A batch that is a small part of a journal block or a Raft entry would keep all of that in memory. */
+    private static RecordBatch detached(RecordBatch batch) {
+        ByteBuffer bytes = batch.bytes();
+        return bytes.hasArray() && bytes.array().length - bytes.remaining() <= OVERHEAD_BYTES
+                ? batch
+                : RecordBatch.wrap(
+                        ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
     }
 
     private void add(Kept kept) {

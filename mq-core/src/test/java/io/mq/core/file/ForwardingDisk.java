@@ -52,6 +52,11 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void createDirectory(Path directory) throws IOException {
+        disk.createDirectory(directory);
+    }
+
+    @Override
     public void rename(Path source, Path target) throws IOException {
         disk.rename(source, target);
     }

@@ -250,6 +250,11 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public void createDirectory(Path directory) {
+        createDirectories(directory);
+    }
+
+    @Override
     public synchronized void rename(Path source, Path target) throws IOException {
         hook.before(Operation.RENAME, target);
         Inode inode = names.get(source);

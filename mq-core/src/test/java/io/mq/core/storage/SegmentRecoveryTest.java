@@ -13,7 +13,9 @@ import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.SimulatedDisk.Survival;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +33,23 @@ class SegmentRecoveryTest {
 
     private static Path segment(int base) {
         return DIRECTORY.resolve("%020d.log".formatted(base));
+    }
+
+    @Test
+    void nameOfTheDirectoryIsForcedOnceWithTheFirstSegmentAndNotWhenItIsWritten() throws IOException {
+        List<Path> forced = new ArrayList<>();
+        fixture.disk().setHook((operation, path) -> {
+            if (operation == SimulatedDisk.Operation.FORCE_DIRECTORY) {
+                forced.add(path);
+            }
+        });
+
+        fixture.append(1);
+        assertThat(forced).isEmpty();
+
+        fixture.forced();
+        fixture.append(1).forced();
+        assertThat(forced).containsExactly(DIRECTORY.getParent(), DIRECTORY);
     }
 
     @Test

@@ -3,12 +3,15 @@ package io.mq.core.storage;
 import static io.mq.core.storage.LogFixture.expected;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.batch.Seeds;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,18 @@ class TailCacheTest {
         forbidReads();
         assertThat(fixture.payloadsFrom(40, 1)).isEqualTo(expected(40, 50));
         assertThat(fixture.payloadsFrom(44, 100_000)).isEqualTo(expected(44, 50));
+    }
+
+    @Test
+    void batchDoesNotKeepTheLargerBufferThatItCameIn() throws Exception {
+        LogFixture fixture = open(TEN_BATCHES);
+        ByteBuffer batch = RecordBatch.of(List.of(Records.record("small"))).bytes();
+        ByteBuffer block = ByteBuffer.allocate(1 << 20).put(batch).flip();
+        fixture.log().append(RecordBatch.wrap(block), 0);
+        fixture.log().reveal();
+
+        assertThat(readTail(fixture, 0, 1000).bytes().array()).hasSize(block.limit());
+        assertThat(fixture.payloads()).containsExactly("small");
     }
 
     @Test

@@ -21,7 +21,7 @@ final class Names {
 
     /** The name as it is declared, of either spelling; any other name as it is. */
     static String declared(String name) {
-        return SNAKE_CASE.matcher(name).matches()
+        return name.indexOf('_') >= 0 && SNAKE_CASE.matcher(name).matches()
                 ? UNDERSCORE_AND_LETTER
                         .matcher(name)
                         .replaceAll(match -> match.group(1).toUpperCase(Locale.ROOT))
