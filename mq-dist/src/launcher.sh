@@ -145,8 +145,9 @@ bench() {
 }
 
 chaos() {
-    # Its optimizing compiler would take a fifth of two cores from the nodes whose delays it measures.
-    with_servers -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$chaos_jar" "$@"
+    # Its optimizing compiler and its load threads would take the processors from the nodes whose delays it measures.
+    with_servers -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-PrintWarnings \
+        -XX:ThreadPriorityPolicy=1 -XX:JavaPriority1_To_OSPriority=10 -jar "$chaos_jar" "$@"
 }
 
 cli() {

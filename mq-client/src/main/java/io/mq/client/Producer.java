@@ -222,7 +222,7 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Takes no more messages, waits for those that were sent, and gives up what is not confirmed in time. May be called
-     * twice.
+     * twice. In one of this producer's callbacks it returns at once, and the messages still get this time.
      */
     public void close(Duration atMost) {
         isClosed = true;
@@ -231,6 +231,13 @@ public final class Producer implements AutoCloseable {
             sender.queue().close(closed);
         }
         budget.close();
+        if (lanes.isInCallback()) {
+            // Waiting here would wait for this very callback.
+            var unused = allCompleted()
+                    .orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS)
+                    .whenComplete((done, timeout) -> shutDown(closed));
+            return;
+        }
         try {
             allCompleted().get(atMost.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -239,7 +246,11 @@ public final class Producer implements AutoCloseable {
             // What is left fails now, with this as its reason.
             closed.addSuppressed(e);
         }
-        lanes.shutDownSoon(closed);
+        shutDown(closed);
+    }
+
+    private void shutDown(MqException reason) {
+        lanes.shutDownSoon(reason);
         onClose.run();
     }
 }

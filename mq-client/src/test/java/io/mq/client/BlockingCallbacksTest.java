@@ -135,6 +135,21 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
+    void closeInASendCallbackReturnsAndWhatWasSentIsStillStored() {
+        CompletableFuture<CompletableFuture<Published>> second = new CompletableFuture<>();
+
+        producer.send(Message.of("first"), (published, failure) -> {
+            CompletableFuture<Published> sent = producer.send(Message.of("second"));
+            producer.close(Duration.ofHours(1));
+            second.complete(sent);
+        });
+
+        assertThat(second.thenCompose(sent -> sent).thenApply(Published::offset))
+                .succeedsWithin(Duration.ofSeconds(20))
+                .isEqualTo(1L);
+    }
+
+    @Test
     void callbackGetsEachResultOfABatchThatTheServerMadeItSplit() {
         admin.createTopic(
                         "small",

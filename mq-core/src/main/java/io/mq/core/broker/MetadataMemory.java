@@ -41,6 +41,9 @@ final class MetadataMemory {
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
+    /** A larger command is checked against a new measurement: the last one may be from before this node became the leader. */
+    private static final int UNMEASURED_BYTES_MAX = 16 << 10;
+
     private final MemoryAccount account;
 
     /** The part of the account that is stored. The rest is commands in flight, so that concurrent ones cannot all pass. */
@@ -58,6 +61,9 @@ final class MetadataMemory {
 
     /** Catches up with deletions and with what other nodes have added; to be called regularly. */
     synchronized void measure() {
+        // Read first: a command that is answered during the measurement then counts twice for a while, instead of not
+        // at all.
+        long before = storedBytes.get();
         long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
@@ -66,7 +72,8 @@ final class MetadataMemory {
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
         }
         bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
-        account.release(storedBytes.getAndSet(bytes) - bytes);
+        storedBytes.addAndGet(bytes - before);
+        account.release(before - bytes);
     }
 
     boolean isNearlyFull() {
@@ -108,7 +115,7 @@ final class MetadataMemory {
     }
 
     private long acquire(long bytes, long limit, String advice) {
-        if (bytes <= limit && account.tryAcquire(bytes, limit)) {
+        if (bytes <= Math.min(limit, UNMEASURED_BYTES_MAX) && account.tryAcquire(bytes, limit)) {
             return bytes;
         }
         measure();

@@ -30,8 +30,9 @@ final class Assignment {
         int share = partitions / members.size();
         int largerShares = partitions % members.size();
         Map<M, Integer> counts = new HashMap<>();
+        Map<M, List<Integer>> holdings = byOwner(present, partitions);
         for (M member : members) {
-            List<Integer> held = heldBy(member, partitions, present);
+            List<Integer> held = holdings.getOrDefault(member, List.of());
             int quota = share;
             if (held.size() > share && largerShares > 0) {
                 quota++;
@@ -45,11 +46,13 @@ final class Assignment {
         return owners;
     }
 
-    private static <M> List<Integer> heldBy(M member, int partitions, Map<Integer, M> present) {
-        List<Integer> held = new ArrayList<>();
+    /** The partitions of each owner, in ascending order. */
+    static <M> Map<M, List<Integer>> byOwner(Map<Integer, M> owners, int partitions) {
+        Map<M, List<Integer>> held = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
-            if (member.equals(present.get(partition))) {
-                held.add(partition);
+            M owner = owners.get(partition);
+            if (owner != null) {
+                held.computeIfAbsent(owner, first -> new ArrayList<>()).add(partition);
             }
         }
         return held;

@@ -45,6 +45,10 @@ final class Claims {
         awaited.remove(partition);
     }
 
+    boolean has(int partition) {
+        return byPartition.containsKey(partition);
+    }
+
     /** A claim counts once. */
     Optional<Claim> take(int partition) {
         return Optional.ofNullable(byPartition.remove(partition));

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The members of one consumer group in one topic and who of them reads what. A partition changes hands in two steps:
@@ -74,6 +73,9 @@ final class ConsumerGroup {
     /** Who may be sending each partition now, or as soon as the partition's log has it. */
     private final Map<Integer, GroupMember> owners = new HashMap<>();
 
+    /** The owners that the last rebalance chose. */
+    private Map<Integer, GroupMember> wanted = Map.of();
+
     /** Grants that the partition's log is not known to have. */
     private final Map<Integer, Grant> granting = new HashMap<>();
 
@@ -120,11 +122,9 @@ final class ConsumerGroup {
         return !members.isEmpty();
     }
 
-    /** The partitions that a member reads. */
-    List<Integer> partitionsOf(GroupMember member) {
-        Map<Integer, GroupMember> sorted = new TreeMap<>(owners);
-        sorted.values().removeIf(owner -> owner != member);
-        return List.copyOf(sorted.keySet());
+    /** The partitions that each member reads; a member without any is missing. */
+    Map<GroupMember, List<Integer>> partitionsByMember() {
+        return Assignment.byOwner(owners, topic.partitions());
     }
 
     void join(GroupMember member) {
@@ -196,7 +196,12 @@ final class ConsumerGroup {
     void release(GroupMember member, int partition) {
         if (owners.get(partition) == member && revoking.remove(partition)) {
             owners.remove(partition);
-            rebalance();
+            if (claims.areAwaited() || claims.has(partition)) {
+                rebalance();
+            } else {
+                // One join may move hundreds of partitions, and a rebalance for each would take quadratic time.
+                grant(wanted.get(partition), partition);
+            }
         }
     }
 
@@ -236,7 +241,7 @@ final class ConsumerGroup {
         if (claims.areAwaited()) {
             return;
         }
-        Map<Integer, GroupMember> wanted = Assignment.balance(members, topic.partitions(), owners);
+        wanted = Assignment.balance(members, topic.partitions(), owners);
         wanted.forEach((partition, member) -> {
             GroupMember owner = owners.get(partition);
             if (owner == null) {
@@ -307,7 +312,7 @@ final class ConsumerGroup {
 
     /** It could not be written down who reads the partition: the member has to come again. */
     void endUngranted(Grant grant, BrokerException reason) {
-        if (granting.containsValue(grant)) {
+        if (grant.equals(granting.get(grant.partition()))) {
             grant.member().subscription().endLater(reason);
         }
     }

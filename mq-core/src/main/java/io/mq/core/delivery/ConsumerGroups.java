@@ -270,14 +270,17 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     synchronized List<MemberDescription> describe(String group) {
         List<MemberDescription> descriptions = new ArrayList<>();
         for (ConsumerGroup each : named(group)) {
-            each.members().forEach(member -> descriptions.add(describe(each, member)));
+            Map<GroupMember, List<Integer>> partitions = each.partitionsByMember();
+            for (GroupMember member : each.members()) {
+                descriptions.add(describe(each, member, partitions.getOrDefault(member, List.of())));
+            }
         }
         return descriptions;
     }
 
-    private static MemberDescription describe(ConsumerGroup group, GroupMember member) {
+    private static MemberDescription describe(ConsumerGroup group, GroupMember member, List<Integer> partitions) {
         Map<Integer, Long> positions = new TreeMap<>();
-        for (int partition : group.partitionsOf(member)) {
+        for (int partition : partitions) {
             member.subscription()
                     .position(group.topic().partition(partition))
                     .ifPresent(position -> positions.put(partition, position));

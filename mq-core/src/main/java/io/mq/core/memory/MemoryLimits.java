@@ -114,7 +114,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         };
     }
 
-    /** The {@code -Xmx} in MiB that leaves so many bytes: the serial collector keeps a twelfth of the heap empty. */
+    /** The {@code -Xmx} in MiB that leaves so many bytes: the serial collector keeps up to a twelfth of the heap empty. */
     public static long xmx(long heapBytes) {
         return (heapBytes + heapBytes / 11) / MIB + 1;
     }

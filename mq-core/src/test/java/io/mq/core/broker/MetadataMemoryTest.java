@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
@@ -16,8 +17,11 @@ import io.mq.core.file.NioDisk;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +101,19 @@ class MetadataMemoryTest {
 
         creations.get(0).join();
         creations.subList(1, 5).forEach(creation -> assertRefused(Share.METADATA, creation::join));
+    }
+
+    @Test
+    void largeTopicIsCheckedAgainstWhatOtherNodesHaveJustAdded() throws IOException {
+        ShardState state = StateFixture.create().state();
+        MetadataMemory memory = new MetadataMemory(List.of(state), new MemoryAccount(Share.METADATA, 2 << 20));
+        state.apply(1, wideTopic("theirs"));
+
+        assertRefused(Share.METADATA, () -> memory.admit(state, wideTopic("ours")));
+    }
+
+    private static CreateTopicCommand wideTopic(String name) {
+        return new CreateTopicCommand(name, 1000, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH, 1);
     }
 
     @Test

@@ -3,13 +3,16 @@ package io.mq.core.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.management.ThreadMXBean;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +63,25 @@ class ConsumerGroupTest {
             fixture.publish(topic, partition, payload + partition);
         }
         executor.runAll();
+    }
+
+    @Test
+    void partitionsThatChangeHandsCostNoRebalanceEach() {
+        topic = fixture.create("wide", 1000);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Member first = new Member("m0");
+        executor.runAll();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        for (int i = 1; i < 4; i++) {
+            new Member("m" + i);
+            executor.runAll();
+        }
+
+        // About 1,100 partitions move, and a rebalance allocates 100 kB.
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(25 << 20);
+        assertThat(IntStream.range(0, 4))
+                .allSatisfy(i -> assertThat(first.partitions("g", "m" + i)).hasSize(250));
     }
 
     @Test

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** A state machine on a simulated disk, without a journal. */
-final class StateFixture {
+public final class StateFixture {
 
     static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -46,7 +46,7 @@ final class StateFixture {
         this.index = index;
     }
 
-    static StateFixture create() throws IOException {
+    public static StateFixture create() throws IOException {
         return restore(new SimulatedDisk(), StateImage.EMPTY);
     }
 
@@ -73,7 +73,7 @@ final class StateFixture {
         return disk;
     }
 
-    ShardState state() {
+    public ShardState state() {
         return state;
     }
 

@@ -9,6 +9,7 @@ import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.system.cluster.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +43,14 @@ abstract class Bystander {
     /** Waits for a delivery, and returns whether it had the message at this offset. */
     abstract boolean receive(long offset);
 
+    /** Acknowledges what was delivered, where that is needed. */
+    void acknowledge() {}
+
     /** Creates the topic and sends a first message, which is slow after a start and does not count. */
     void warmUp() {
         persist(() -> api.rest("POST", "topics", Map.of("name", topic)));
         sendOne();
+        acknowledge();
     }
 
     void run(StallClock clock) {
@@ -53,6 +58,7 @@ abstract class Bystander {
             clock.sending();
             sendOne();
             clock.delivered();
+            acknowledge();
             round.pause(INTERVAL);
         }
     }
@@ -120,6 +126,8 @@ abstract class Bystander {
 
     private static final class QueueWorker extends Bystander {
 
+        private final List<Map<String, String>> acks = new ArrayList<>();
+
         QueueWorker(Round round, Node node) {
             super(round, node, "bystander-rest-queue");
         }
@@ -133,22 +141,26 @@ abstract class Bystander {
 
         @Override
         boolean receive(long offset) {
-            String group = "topics/%s/groups/%s/".formatted(topic, topic);
             List<JsonObject> messages = api
-                    .rest("POST", group + "receive", Map.of("max", 10, "wait", "1s", "lease", "1s"))
+                    .rest("POST", groupPath() + "receive", Map.of("max", 10, "wait", "1s", "lease", "1s"))
                     .getAsJsonArray("messages")
                     .asList()
                     .stream()
                     .map(JsonElement::getAsJsonObject)
                     .toList();
-            if (messages.isEmpty()) {
-                return false;
-            }
-            List<Map<String, String>> acks = messages.stream()
-                    .map(message -> Map.of("token", message.get("token").getAsString(), "action", "ack"))
-                    .toList();
-            persist(() -> api.rest("POST", group + "settle", Map.of("results", acks)));
+            messages.forEach(
+                    message -> acks.add(Map.of("token", message.get("token").getAsString(), "action", "ack")));
             return messages.stream().anyMatch(message -> message.get("offset").getAsLong() == offset);
+        }
+
+        @Override
+        void acknowledge() {
+            persist(() -> api.rest("POST", groupPath() + "settle", Map.of("results", acks)));
+            acks.clear();
+        }
+
+        private String groupPath() {
+            return "topics/%s/groups/%s/".formatted(topic, topic);
         }
     }
 }

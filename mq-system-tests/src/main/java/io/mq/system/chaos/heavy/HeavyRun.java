@@ -155,7 +155,7 @@ public final class HeavyRun {
 
     private void startObservers(Round round, Node bystandersNode) throws InterruptedException {
         List<Bystander> bystanders = Bystander.at(round, bystandersNode);
-        CompletableFuture<Void> warmUp = round.start("bystanders", () -> bystanders.forEach(Bystander::warmUp));
+        CompletableFuture<Void> warmUp = round.startObserver("bystanders", () -> bystanders.forEach(Bystander::warmUp));
         awaitLoad(round, List.of(warmUp), CATCH_UP_TIMEOUT);
         if (!warmUp.isDone()) {
             round.report(Finding.STALLED, "a bystander got no message through before the load began");
@@ -163,11 +163,11 @@ public final class HeavyRun {
         }
         for (Bystander bystander : bystanders) {
             StallClock clock = round.stallClock(bystander.topic);
-            var unused = round.start(bystander.topic, () -> bystander.run(clock));
+            var unused = round.startObserver(bystander.topic, () -> bystander.run(clock));
         }
         for (Node node : round.nodes()) {
             Api api = round.own(new Api(node));
-            var unused = round.start("metrics of " + node.id(), () -> watchBudget(round, node, api));
+            var unused = round.startObserver("metrics of " + node.id(), () -> watchBudget(round, node, api));
         }
     }
 

@@ -61,11 +61,25 @@ final class Round {
         return connection;
     }
 
-    /** Runs a client on a thread of its own until it is done, a limit refuses it, or the round is over. */
-    synchronized CompletableFuture<Void> start(String name, Runnable client) {
-        return isOver
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(() -> run(name, client), threads);
+    /**
+     * Runs a client on a thread of its own until it is done, a limit refuses it, or the round is over. The thread has a low
+     * priority: hundreds of them would otherwise take the processors from the nodes, which clients on other machines cannot.
+     */
+    CompletableFuture<Void> start(String name, Runnable client) {
+        return start(name, client, Thread.MIN_PRIORITY);
+    }
+
+    /** The same for a client that measures the nodes. */
+    CompletableFuture<Void> startObserver(String name, Runnable client) {
+        return start(name, client, Thread.NORM_PRIORITY);
+    }
+
+    private synchronized CompletableFuture<Void> start(String name, Runnable client, int priority) {
+        Runnable task = () -> {
+            Thread.currentThread().setPriority(priority);
+            run(name, client);
+        };
+        return isOver ? CompletableFuture.completedFuture(null) : CompletableFuture.runAsync(task, threads);
     }
 
     private void run(String name, Runnable client) {
