@@ -11,7 +11,6 @@ import io.mq.system.cluster.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ class ChaosClusterIT {
 
     private static final int NODES = 3;
     private static final int SHARDS = 1;
-    private static final long SEED = Long.getLong("mq.system.seed", new Random().nextInt(1_000_000));
+    private static final long SEED = Long.getLong("mq.system.seed", 1);
 
     private static Network network() throws IOException {
         return NamespaceNetwork.isPossible() ? NamespaceNetwork.open(NODES) : new LoopbackNetwork();

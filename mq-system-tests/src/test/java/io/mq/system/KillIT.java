@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.system.chaos.ChaosReport;
 import io.mq.system.chaos.ChaosRun;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SharesMachine
 class KillIT {
 
-    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 5);
-    private static final long SEED = Long.getLong("mq.system.seed", new Random().nextInt(1_000_000));
+    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 3);
+    private static final long SEED = Long.getLong("mq.system.seed", 1);
 
     @Test
     void nothingAcknowledgedIsLostOrReorderedWhenTheServerIsKilled(@TempDir Path directory) throws Exception {

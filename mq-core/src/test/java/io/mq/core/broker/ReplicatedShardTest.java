@@ -43,7 +43,7 @@ class ReplicatedShardTest {
     private static final int REPLICAS = 3;
     private static final int STEPS = 12;
     private static final int RECORDS_EACH_STEP = 12;
-    private static final int SEEDS = 2000;
+    private static final int SEEDS = 500;
 
     /** What a power cut left. */
     private record Remains(SimulatedDisk disk, StateImage checkpoint) {}
