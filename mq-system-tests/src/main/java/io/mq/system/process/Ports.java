@@ -3,6 +3,7 @@ package io.mq.system.process;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Ports of this machine. */
@@ -13,6 +14,9 @@ public final class Ports {
 
     private static final int LAST = 32_000;
 
+    /** The ports of a cluster are all chosen before any node listens, so being free does not keep them apart. */
+    private static final BitSet CHOSEN = new BitSet();
+
     private Ports() {}
 
     /** One that nobody listens on, as yet. */
@@ -21,10 +25,15 @@ public final class Ports {
     }
 
     /** The first of so many in a row that nobody listens on, as yet. */
-    public static int freeInARow(int count) {
+    public static synchronized int freeInARow(int count) {
+        // A long run must not use them up.
+        if (CHOSEN.cardinality() > (LAST - FIRST) / 2) {
+            CHOSEN.clear();
+        }
         while (true) {
             int first = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            if (areFree(first, first + count)) {
+            if (CHOSEN.get(first, first + count).isEmpty() && areFree(first, first + count)) {
+                CHOSEN.set(first, first + count);
                 return first;
             }
         }

@@ -8,12 +8,16 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Looks at a version of mq as its users do, on data that the released one has stored. What it finds goes by the names of the
@@ -25,6 +29,9 @@ public final class Observer {
     static final String CLUSTER_NODE = "cluster-node";
 
     private static final String NODE_ID = "n1";
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 50;
 
     private final Path recorded;
     private final Path work;
@@ -72,6 +79,7 @@ public final class Observer {
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
+            awaitMember(server);
             return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server)));
         }
     }
@@ -80,6 +88,7 @@ public final class Observer {
     public Map<String, Promises> clusterNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
+            awaitMember(server);
             return finish(
                     server,
                     Map.of(
@@ -88,7 +97,7 @@ public final class Observer {
                             "cluster-rest.txt",
                             RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
                             "metrics.txt",
-                            MetricPromises.of(get(server.httpUrl() + "/metrics"))));
+                            MetricPromises.of(metrics(server))));
         }
     }
 
@@ -138,9 +147,28 @@ public final class Observer {
                         cluster);
     }
 
-    private static String get(String url) throws IOException, InterruptedException {
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
-                .body();
+    /** A node of a cluster greets without waiting for its election. */
+    private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
+        var unused = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
+    }
+
+    /** A node leaves the lag in time out of an answer for which it takes too long to sample it. */
+    private static String metrics(ServerProcess server) throws IOException, InterruptedException {
+        return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"));
+    }
+
+    /** The first answer that is as awaited, or else the last one: the comparison with the record names what is missing. */
+    private static String poll(String url, Predicate<HttpResponse<String>> isAwaited)
+            throws IOException, InterruptedException {
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
+        long end = System.nanoTime() + WAIT_MAX.toNanos();
+        while (true) {
+            HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+            if (isAwaited.test(answer) || System.nanoTime() - end > 0) {
+                return answer.body();
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
     }
 }
