@@ -312,9 +312,12 @@ class LimitsTest {
         assertThat(refusal.getMessage()).contains("'journal'", "mq.limits.in-flight-bytes-max");
         disk.open();
         byRefusal.get(false).forEach(CompletableFuture::join);
+        commit.join();
         publish(Records.record("again"));
         assertThat(fixture.fetch("t", 0, 0)).hasSize(10);
-        assertThat(fixture.broker().memory().account(Share.JOURNAL).used()).isZero();
+        await().untilAsserted(() -> assertThat(
+                        fixture.broker().memory().account(Share.JOURNAL).used())
+                .isZero());
     }
 
     @Test

@@ -59,7 +59,16 @@ class MetadataMemoryTest {
         fixture.close();
     }
 
+    /** A periodic measurement during a command counts it twice until the next one. A refusal measures again. */
+    private void measureMetadata() {
+        MemoryAccount account = broker.memory().account(Share.METADATA);
+        account.charge(account.limit());
+        assertRefused(Share.METADATA, () -> fixture.create("refused", 1));
+        account.release(account.limit());
+    }
+
     private MemoryAccount leave(Share share, long freeBytes) {
+        measureMetadata();
         MemoryAccount account = broker.memory().account(share);
         account.charge(account.limit() - account.used() - freeBytes);
         return account;
@@ -157,6 +166,7 @@ class MetadataMemoryTest {
     @Test
     void storedMetadataIsChargedAfterARestart() throws IOException {
         commit("g", 0, 0, NOTE);
+        measureMetadata();
         long used = broker.memory().account(Share.METADATA).used();
 
         fixture.close();

@@ -165,7 +165,11 @@ class QueueRetentionTest extends QueueFixture {
         assertRefused(fixture.broker().topics().delete(LETTERS), Reason.REDRIVE_UNFINISHED);
         passRetention();
 
-        await().until(() -> redrive(RedriveRequest.Action.SHOW).remaining() == 0);
+        // A redrive does not make up for a leap of the clock in which it has had no turn.
+        await().until(() -> {
+            fixture.passTime(Duration.ofSeconds(1));
+            return redrive(RedriveRequest.Action.SHOW).remaining() == 0;
+        });
         assertThat(texts(receive(5))).containsExactly("m0", "m1", "m2");
     }
 

@@ -27,6 +27,9 @@ class StateMemoryTest extends QueueFixture {
     private static final int SETTING = 512 << 10;
     private static final int LIMIT = SETTING + SETTING / 2;
 
+    /** For a dozen steps of the queues' upkeep, each with a write to the journal. */
+    private static final Duration MANY_STEPS = Duration.ofMinutes(1);
+
     @BeforeEach
     void shrink() throws IOException {
         fixture.set("mq.queues.state-bytes-max", Integer.toString(SETTING)).restart();
@@ -50,6 +53,16 @@ class StateMemoryTest extends QueueFixture {
                 .allMatch(result -> result.state().isPresent());
     }
 
+    /** One receive gets fewer while reading ahead has claimed part of the memory. */
+    private List<LeasedMessage> receiveExactly(int count) {
+        List<LeasedMessage> leased = new ArrayList<>();
+        await().until(() -> {
+            leased.addAll(receive(count - leased.size()));
+            return leased.size() == count;
+        });
+        return leased;
+    }
+
     private long stateBytes(List<String> groups) {
         return groups.stream()
                 .mapToLong(group -> queues().figures(group).get(0).stateBytes())
@@ -67,7 +80,7 @@ class StateMemoryTest extends QueueFixture {
         List<String> groups = List.of("a", "b", "c");
         publish(4_000, i -> record("m"));
         List<Held> held = new ArrayList<>();
-        await().pollInterval(Duration.ofMillis(20)).until(() -> {
+        await().atMost(MANY_STEPS).pollInterval(Duration.ofMillis(20)).until(() -> {
             groups.forEach(group -> held.add(new Held(group, receive(group, 1_000))));
             return !queues().problems().isEmpty();
         });
@@ -85,7 +98,7 @@ class StateMemoryTest extends QueueFixture {
     void retriesLeaveRoomForTheReasonsOfDeadMessagesAndAreDrained() {
         configure("", 5, DEAD_LETTER);
         publish(1_000, i -> record("m"));
-        List<LeasedMessage> leased = receive(1_000);
+        List<LeasedMessage> leased = receiveExactly(1_000);
 
         settle(GROUP, leased.subList(1, 999), Action.NACK, StateMemoryTest::longReason);
         // A measurement during a command counts its reasons twice, so wait for one that has seen a later command.
@@ -106,7 +119,7 @@ class StateMemoryTest extends QueueFixture {
     @Test
     void stateThatIsLargerThanItsLimitIsDrainedOneLeaseAtATime() throws IOException {
         publish(2_000, i -> record("m"));
-        settle(receive(1_000), Action.NACK);
+        settle(receiveExactly(1_000), Action.NACK);
         fixture.set("mq.queues.state-bytes-max", "64KiB").restart();
         fixture.passTime(Duration.ofMinutes(1));
 
@@ -114,7 +127,7 @@ class StateMemoryTest extends QueueFixture {
         assertThat(receive(10)).isEmpty();
         assertThat(figures().pauses()).singleElement().asString().contains("when its 10 leased messages are settled");
         settle(first, Action.ACK);
-        await().until(() -> {
+        await().atMost(MANY_STEPS).until(() -> {
             settle(receive(1_000), Action.ACK);
             return figures().count(DeliveryState.DONE) == 2_000;
         });
@@ -138,9 +151,10 @@ class StateMemoryTest extends QueueFixture {
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         Due later = new Due.After(Duration.ofSeconds(30));
         publish(later, IntStream.range(0, 120_000).mapToObj(i -> record("")).toList());
-        await().until(() -> account.used() > 32 << 10);
+        // Due times count as well until the queues' upkeep has stored them.
+        await().untilAsserted(
+                        () -> assertThat(account.used()).isGreaterThan(32 << 10).isLessThan(64 << 10));
 
-        assertThat(account.used()).isLessThan(64 << 10);
         assertThatThrownBy(() -> publish(later, List.of(record("m"))))
                 .hasMessageContaining("scheduled messages may take half of it");
         publish(record("now"));
@@ -168,10 +182,11 @@ class StateMemoryTest extends QueueFixture {
         publish(12_001, i -> record(i == 12_000 ? "other" : "hot", "m"));
         assertThat(receive(1)).hasSize(1);
 
-        await().untilAsserted(() -> assertThat(figures().pauses())
-                .singleElement()
-                .asString()
-                .contains("wait behind others of their keys", "settle the leased messages"));
+        await().atMost(MANY_STEPS)
+                .untilAsserted(() -> assertThat(figures().pauses())
+                        .singleElement()
+                        .asString()
+                        .contains("wait behind others of their keys", "settle the leased messages"));
         assertThat(explain(12_000).text()).contains(figures().pauses().get(0));
         assertThat(fixture.broker().groups().describe(GROUP).problems())
                 .containsAll(figures().pauses());

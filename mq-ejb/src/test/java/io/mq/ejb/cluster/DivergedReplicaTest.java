@@ -48,12 +48,16 @@ class DivergedReplicaTest {
             cluster.start("n3", directory.resolve("n3"));
             cluster.publish("after");
 
-            await().atMost(SOON).until(() -> figures(cluster, "n3").mismatchIndex() > 0);
+            // While a sound replica lags, the other two report a dispute, perhaps at another index.
+            awaitBarred(cluster, "the replica of shard 0 has diverged");
+            assertThat(figures(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"
                     .formatted(figures(cluster, "n3").mismatchIndex());
             awaitBarred(cluster, problem);
-            assertThat(figures(cluster, "n1").mismatchIndex()).isZero();
-            assertThat(figures(cluster, "n2").mismatchIndex()).isZero();
+            await().atMost(SOON).untilAsserted(() -> {
+                assertThat(figures(cluster, "n1").mismatchIndex()).isZero();
+                assertThat(figures(cluster, "n2").mismatchIndex()).isZero();
+            });
 
             long term = figures(cluster, "n1").term();
             String peer = PropertiesFile.read(new NioDisk(), directory.resolve("n3/cluster.properties"))

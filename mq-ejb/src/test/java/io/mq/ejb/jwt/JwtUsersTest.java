@@ -49,6 +49,9 @@ class JwtUsersTest {
 
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
+    /** Only a response that is stalled for good may miss it, not the first one of a busy process. */
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
+
     private static PublicJsonWebKey rsa;
     private static PublicJsonWebKey ec;
     private static PublicJsonWebKey weak;
@@ -82,13 +85,14 @@ class JwtUsersTest {
         if (users != null) {
             users.close();
         }
-        ProviderKeys source = ProviderKeys.start(keys, Duration.ofSeconds(2), Duration.ofMillis(50));
+        ProviderKeys source = ProviderKeys.start(keys, LOAD_TIMEOUT, Duration.ofMillis(50));
         users = new JwtUsers(
                 new JwtConfig(keys, "https://sso", "mq", "preferred_username", rolesClaim),
                 source,
                 OtherUsers.NONE,
                 () -> NOW);
-        await().until(() -> !source.current().keys().isEmpty());
+        await().atMost(LOAD_TIMEOUT.multipliedBy(3))
+                .until(() -> !source.current().keys().isEmpty());
     }
 
     @AfterEach

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.NioDisk;
 import io.mq.ejb.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -183,9 +184,16 @@ class ReplicaGroupTest {
         submit(leader, "after");
         group.awaitAgreement("after");
         assertThat(follower.machine().applied()).containsExactly("in the first file", "in the second", "after");
+        Path files = follower.division()
+                .getRaftStorage()
+                .getStorageDir()
+                .getCurrentDir()
+                .toPath();
+        // Ratis deletes a purged file after it has moved the log's start, and not at all if it is stopped in between.
         await().atMost(SOON).until(() -> {
             follower.journal().release(checkpoint);
-            return follower.division().getRaftLog().getStartIndex() > 0;
+            return follower.division().getRaftLog().getStartIndex() > 0
+                    && new LogFiles(new NioDisk()).firstIndex(files).orElseThrow() > 0;
         });
 
         group.stop(follower);
@@ -238,7 +246,8 @@ class ReplicaGroupTest {
         submit(leader, "answered");
         group.awaitAgreement("answered");
         LogEnd before = leader.shard().status().end();
-        group.othersThan(leader).forEach(each -> CutLinks.delayAnswers(each.id(), 300));
+        // They answer once their gates open, on connections that the leader has given up by then.
+        group.othersThan(leader).forEach(each -> each.gate().shut());
         CompletableFuture<?> unanswered = leader.journal().submit(command("unanswered"));
         for (Replica each : group.running()) {
             await().atMost(SOON)
@@ -247,7 +256,7 @@ class ReplicaGroupTest {
         }
         assertThat(unanswered).isNotDone();
         group.othersThan(leader).forEach(each -> leader.reconnect(each.id()));
-        group.mend();
+        group.othersThan(leader).forEach(each -> each.gate().open());
         assertThat(unanswered).succeedsWithin(SOON);
     }
 
@@ -267,7 +276,7 @@ class ReplicaGroupTest {
         assertThat(leader.membership().transfer("nobody")).isCompletedExceptionally();
         slow.gate().open();
         group.awaitAgreement("entry 100");
-        assertThat(leader.membership().transfer(slow.id())).succeedsWithin(SOON);
+        group.handOverTo(slow);
     }
 
     @Test
