@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.PublishRequest;
@@ -297,15 +299,18 @@ class LimitsTest {
     void bytesThatWaitForTheDiskAreLimited() throws Exception {
         server.createTopic("t", 1);
         server.disk().holdForces();
+        PublishRequest request = Requests.message("t", new byte[200 << 10]).build();
+        MemoryAccount requests = server.broker().memory().account(Share.GRPC_REQUESTS);
         List<Future<PublishResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            calls.add(server.futures()
-                    .publish(Requests.message("t", new byte[200 << 10]).build()));
+            calls.add(server.futures().publish(request));
         }
         // Two fit into half of the journal's mebibyte, and five wait in that of the requests; fewer, if some arrive
-        // together.
-        await().during(Duration.ofMillis(300))
-                .until(() -> calls.stream().filter(Future::isDone).count() >= 12 - 7);
+        // together. No further call is refused once all the open ones have arrived whole.
+        await().during(Duration.ofMillis(300)).until(() -> {
+            long open = calls.stream().filter(call -> !call.isDone()).count();
+            return open <= 7 && requests.used() == (open - 2) * request.getSerializedSize();
+        });
         List<Future<PublishResponse>> refused =
                 calls.stream().filter(Future::isDone).toList();
         List<Future<PublishResponse>> waiting =

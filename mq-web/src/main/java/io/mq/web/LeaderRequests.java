@@ -46,8 +46,6 @@ final class LeaderRequests {
     /** Each may hold a body of the largest message. */
     private static final int REQUESTS_MAX = 256;
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-
     /** Longer than any request waits for a message and then for memory. */
     private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
@@ -104,26 +102,28 @@ final class LeaderRequests {
     /**
      * @param leaderships of all shards
      * @param dialing empty where the nodes have no certificates
+     * @param connectTimeout includes the TLS handshake
      */
     LeaderRequests(
             List<Leadership> leaderships,
             String nodeId,
             ForwardedFigures figures,
             Optional<NodeDialing> dialing,
+            Duration connectTimeout,
             Executor executor) {
         this.figures = figures;
         this.nodeId = nodeId;
         this.dialing = dialing;
         this.executor = executor;
-        this.client = client(dialing, executor);
+        this.client = client(dialing, connectTimeout, executor);
         leaderships.forEach(leadership -> leadership.onChange(this::giveUpThoseToOthers));
     }
 
-    private static HttpClient client(Optional<NodeDialing> dialing, Executor executor) {
+    private static HttpClient client(Optional<NodeDialing> dialing, Duration connectTimeout, Executor executor) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(Version.HTTP_1_1)
                 .followRedirects(Redirect.NEVER)
-                .connectTimeout(CONNECT_TIMEOUT)
+                .connectTimeout(connectTimeout)
                 .executor(executor);
         dialing.ifPresent(node -> builder.sslContext(node.context()).sslParameters(node.parameters()));
         return builder.build();

@@ -7,6 +7,7 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,7 +38,13 @@ public class LeaderRequestsBean {
                 broker.status().nodeId(),
                 broker.status().figures().forwarded(),
                 tls.dialing(),
+                connectTimeout(),
                 executor);
+    }
+
+    /** Short, so that a client soon learns that it has to ask another node. */
+    Duration connectTimeout() {
+        return Duration.ofSeconds(2);
     }
 
     CompletionStage<LeaderRequests.Answer> send(LeaderRequests.Request request, Leadership leadership) {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +96,7 @@ class EncryptedRequestsTest {
                 "n7",
                 new ForwardedFigures(),
                 tls(nodes.certificates()).dialing(),
+                Duration.ofSeconds(TIMEOUT_SECONDS),
                 threads);
         return requests.send(new LeaderRequests.Request("POST", "/", Map.of(), new byte[0]), leadership);
     }

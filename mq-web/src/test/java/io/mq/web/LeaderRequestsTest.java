@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,8 @@ class LeaderRequestsTest {
     private final KnownLeadership leadership = new KnownLeadership();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ForwardedFigures figures = new ForwardedFigures();
-    private final LeaderRequests requests =
-            new LeaderRequests(List.of(leadership), "n7", figures, Optional.empty(), threads);
+    private final LeaderRequests requests = new LeaderRequests(
+            List.of(leadership), "n7", figures, Optional.empty(), Duration.ofSeconds(TIMEOUT_SECONDS), threads);
     private final CompletableFuture<Asked> asked = new CompletableFuture<>();
     private final CountDownLatch mayAnswer = new CountDownLatch(1);
     private HttpServer leader;

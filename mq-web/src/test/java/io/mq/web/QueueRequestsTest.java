@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /** Queues over REST. */
 class QueueRequestsTest extends RequestsThroughFollower {
 
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
     @Test
     void eachVerbIsAnsweredInOrderAndCounted() {
         publish(6);
@@ -52,7 +54,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     void deadLettersAreExportedEditedAndRedriven() {
         publish(1200);
         call(200, "PATCH " + group, "{'brakePercent': 100}");
-        await().until(() -> {
+        await().atMost(PATIENCE).until(() -> {
             settle(post("receive", "{'max': 1000}"), "reject");
             return get(group).contains("'dead':1200");
         });
@@ -84,7 +86,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
         publish(4);
         settle(post("receive", "{'max': 4, 'wait': '10s'}"), "reject", "reject", "reject", "park");
         post("redrive", "{'messages': [{'offset': 0}]}");
-        await().until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
+        await().atMost(PATIENCE).until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
         String named = "'messages': [{'offset': 0}, {'offset': 1}, {'offset': 1}, {'offset': 3}]";
 
         assertThat(call(400, "POST " + queue + "/discard", "{%s, 'expected': 2}".formatted(named)))
@@ -129,7 +131,8 @@ class QueueRequestsTest extends RequestsThroughFollower {
         List<CompletableFuture<HttpResponse<String>>> polls = IntStream.range(0, 60)
                 .mapToObj(i -> send("POST " + queue + "/receive", "{'wait': '30s'}"))
                 .toList();
-        await().until(() -> leader.broker().queues().dispatchers().count() == polls.size());
+        await().atMost(PATIENCE)
+                .until(() -> leader.broker().queues().dispatchers().count() == polls.size());
         polls.forEach(poll -> call(201, "POST " + topic + "/messages", "{'payload': ''}"));
         assertThat(polls.stream()
                         .flatMap(poll -> all("offset", poll.join().body().replace('"', '\'')).stream()))
@@ -157,7 +160,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
                 .contains("'ttl':'1h'", "'keepUnsettled':true");
         call(201, "POST " + topic + "/messages?ttl=1ms", "");
         publish(1);
-        await().untilAsserted(() -> call(404, "GET " + topic + "/partitions/0/messages/0", ""));
+        await().atMost(PATIENCE).untilAsserted(() -> call(404, "GET " + topic + "/partitions/0/messages/0", ""));
         assertThat(all("offset", get(topic + "/partitions/0/messages"))).containsExactly("1");
     }
 

@@ -149,8 +149,12 @@ class SlowClientsTest {
 
     @Test
     void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
-        Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(LARGE / 2)));
-        await().atMost(PATIENCE).until(() -> requests.used() >= requests.limit());
+        // Charged four times, only the last byte exceeds seven eighths of the share, which reserves the whole body. So
+        // the
+        // node has read everything by then: closing a socket with unread bytes would reset the connection.
+        int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
+        Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
+        await().atMost(PATIENCE).until(() -> requests.used() >= 4L * LARGE);
         open(request("POST " + MESSAGES, LARGE, "x".repeat(150_000)));
 
         await().atMost(PATIENCE).until(() -> {

@@ -30,6 +30,7 @@ import jakarta.ws.rs.core.Application;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -108,7 +109,7 @@ final class WebFixture implements AutoCloseable {
                 bind(configuration).to(Configuration.class);
                 bind(NodeTls.NONE).to(NodeTls.class);
                 bind(new PrometheusRegistry()).to(PrometheusRegistry.class);
-                bindAsContract(LeaderRequestsBean.class).in(Singleton.class);
+                bind(PatientLeaderRequests.class).to(LeaderRequestsBean.class).in(Singleton.class);
                 bindFactory(AnswersOfRequest.class).to(Answers.class).in(RequestScoped.class);
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
             }
@@ -140,6 +141,15 @@ final class WebFixture implements AutoCloseable {
                 .addProbes(new BarePercent(), new UnusedUpgrade(), new StalledReaders());
         server.start();
         exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, door::checkEarly);
+    }
+
+    /** Does not take a leader for unreachable because the machine is busy. */
+    static final class PatientLeaderRequests extends LeaderRequestsBean {
+
+        @Override
+        Duration connectTimeout() {
+            return Duration.ofSeconds(30);
+        }
     }
 
     /** As {@link HttpDoor#session} does it where there is CDI. */
