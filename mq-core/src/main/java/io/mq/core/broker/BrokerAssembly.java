@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
+import io.mq.core.command.Levels;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.SliceOpener;
@@ -223,8 +224,9 @@ final class BrokerAssembly {
         LevelKeeper levels = new LevelKeeper(
                 shards,
                 level -> seat.isEmpty() || seat.get().isKnownToAll(level),
-                // Whoever wants encryption does not want to wait for it with messages in plain text.
-                keyring.masterKeyId().isPresent() ? Duration.ZERO : config.upgradeDelay(),
+                config.upgradeDelay(),
+                // With a master key, messages must not stay in plain text for the length of the delay.
+                keyring.masterKeyId().isPresent() ? Levels.SECURITY : Levels.FIRST,
                 platform.nanoClock());
         Topics topics =
                 new Topics(shards, spread, seals, levels, config.limits(), config.segmentBytes(), platform.clock());

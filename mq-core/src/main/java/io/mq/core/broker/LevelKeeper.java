@@ -22,6 +22,7 @@ final class LevelKeeper {
     private final Shards shards;
     private final IntPredicate isKnownToAll;
     private final Duration delay;
+    private final int requiredLevel;
     private final LongSupplier nanoClock;
 
     /** Since when all nodes have known the newest level, by the number of a shard that this node leads. */
@@ -30,11 +31,13 @@ final class LevelKeeper {
     /**
      * @param isKnownToAll whether every node that keeps a replica is there and knows a level
      * @param delay for how long that has to be so; nothing is waited for where nothing is stored
+     * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
      */
-    LevelKeeper(Shards shards, IntPredicate isKnownToAll, Duration delay, LongSupplier nanoClock) {
+    LevelKeeper(Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
         this.shards = shards;
         this.isKnownToAll = isKnownToAll;
         this.delay = delay;
+        this.requiredLevel = requiredLevel;
         this.nanoClock = nanoClock;
     }
 
@@ -51,6 +54,7 @@ final class LevelKeeper {
             long now = nanoClock.getAsLong();
             long since = knownSince.computeIfAbsent(shard.number(), number -> now);
             if (now - since >= delay.toNanos()
+                    || !shard.hasLevel(requiredLevel)
                     || shards.catalog().state().isNew()
                     || shards.catalog().hasLevel(Levels.NEWEST)) {
                 knownSince.remove(shard.number());

@@ -208,7 +208,10 @@ final class SealKeeper {
             return;
         }
         try {
-            levels.raise().thenCompose(level -> use(shard, wanted.get())).join();
+            if (!shard.hasLevel(Levels.SECURITY)) {
+                levels.raise().join();
+            }
+            use(shard, wanted.get()).join();
         } catch (CompletionException e) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,

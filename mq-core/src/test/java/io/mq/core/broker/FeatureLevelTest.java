@@ -10,6 +10,7 @@ import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FeatureLevelTest {
+
+    private static final String MASTER_KEY = "mq.encryption.master-key";
 
     @TempDir
     private Path root;
@@ -63,15 +66,41 @@ class FeatureLevelTest {
         await().until(() -> described().featureLevel() == Levels.NEWEST);
     }
 
+    @Test
+    void masterKeyEndsAnUpgradeFromAVersionWithoutEncryptionAtOnce() throws IOException {
+        storeDataOfLevel(Levels.FIRST);
+        fixture.set(MASTER_KEY, "00".repeat(32)).start();
+
+        await().until(() -> described().featureLevel() == Levels.NEWEST);
+    }
+
+    @Test
+    void masterKeyKeepsTheWayBackToAVersionWithEncryption() throws IOException {
+        storeDataOfLevel(Levels.PAYLOADS);
+        fixture.set(MASTER_KEY, "00".repeat(32)).start();
+
+        // The level is checked once a second.
+        await().during(Duration.ofSeconds(3))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> described().featureLevel() == Levels.PAYLOADS);
+    }
+
     private void startWithDataOfTheFirstLevel() throws IOException {
+        storeDataOfLevel(Levels.FIRST);
+        fixture.start();
+    }
+
+    private void storeDataOfLevel(long level) throws IOException {
         fixture.start();
         fixture.create("topic", 1);
         fixture.close();
         StateImage saved = fixture.store().load();
         Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(saved.tables());
         tables.remove(FeatureLevel.NUMBERS);
+        if (level > Levels.FIRST) {
+            tables.put(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, level));
+        }
         fixture.replace(new StateImage(saved.applied(), saved.nextTopicId(), tables));
-        fixture.start();
     }
 
     private ClusterDescription described() {
