@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.Command;
@@ -13,12 +14,15 @@ import io.mq.core.memory.MemoryLimits;
 import io.mq.core.state.Backlogs;
 import io.mq.core.state.ShardState;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Refuses a start whose queue state does not fit the heap, before the heap runs out: the JVM ends at an {@link
  * OutOfMemoryError}. Such a state was left by version 0.3.0, or with a larger heap.
  *
- * <p>For the one thread that recovers a node's shards, one after the other.
+ * <p>For the one thread that recovers a node's shards, one after the other. Each {@link #guard} is for its shard's journal thread.
  */
 final class RecoveryMemory {
 
@@ -35,6 +39,8 @@ final class RecoveryMemory {
 
     /** Of the shards that are recovered. */
     private long recoveredBytes;
+
+    private final List<ShardState> guarded = new CopyOnWriteArrayList<>();
 
     RecoveryMemory(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -68,6 +74,27 @@ final class RecoveryMemory {
         }
         recoveredBytes = watched.measure();
         return replayed;
+    }
+
+    /**
+     * For a Raft log, which is applied after the start, and whose leader may have a larger heap. The shard's journal fails with
+     * {@link StartupFailure#HEAP_TOO_SMALL} in the log, before the heap runs out.
+     */
+    StateMachine guard(ShardState state) {
+        guarded.add(state);
+        return new Guarded(state);
+    }
+
+    private static long growthMax(Command<?> command) {
+        if (command instanceof LeaseCommand lease) {
+            return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
+        }
+        return command instanceof SettleCommand settle
+                ? settle.verdicts().stream()
+                        .filter(verdict -> !verdict.reason().isEmpty())
+                        .mapToLong(verdict -> bytesOf(Footprint.ofReason(verdict.reason())))
+                        .sum()
+                : 0;
     }
 
     private StartupException tooSmall(long stateBytes) {
@@ -113,18 +140,6 @@ final class RecoveryMemory {
             return hasStopped ? null : state.apply(index, command);
         }
 
-        private static long growthMax(Command<?> command) {
-            if (command instanceof LeaseCommand lease) {
-                return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
-            }
-            return command instanceof SettleCommand settle
-                    ? settle.verdicts().stream()
-                            .filter(verdict -> !verdict.reason().isEmpty())
-                            .mapToLong(verdict -> bytesOf(Footprint.ofReason(verdict.reason())))
-                            .sum()
-                    : 0;
-        }
-
         @Override
         public int featureLevel() {
             return state.featureLevel();
@@ -133,6 +148,58 @@ final class RecoveryMemory {
         @Override
         public boolean reveal() {
             return state.reveal();
+        }
+    }
+
+    private final class Guarded implements StateMachine {
+
+        private final ShardState state;
+
+        /** How much this shard may grow before all shards are measured again. */
+        private long headroomBytes;
+
+        Guarded(ShardState state) {
+            this.state = state;
+        }
+
+        @Override
+        public <R> R apply(long index, Command<R> command) {
+            headroomBytes -= growthMax(command);
+            if (headroomBytes < 0) {
+                measure();
+            }
+            return state.apply(index, command);
+        }
+
+        private void measure() {
+            long bytes = guarded.stream()
+                    .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
+                    .sum();
+            if (bytes > allowedBytes) {
+                // The rest of the log is not known yet, so the advice is an estimate.
+                throw tooSmall(2 * bytes);
+            }
+            headroomBytes = Math.max((allowedBytes - bytes) / guarded.size(), allowedBytes / 64);
+        }
+
+        @Override
+        public int featureLevel() {
+            return state.featureLevel();
+        }
+
+        @Override
+        public void entryApplied(long index, int crc) {
+            state.entryApplied(index, crc);
+        }
+
+        @Override
+        public boolean reveal() {
+            return state.reveal();
+        }
+
+        @Override
+        public Set<RecordBatch> forceIntoSegments(int bytesMin) {
+            return state.forceIntoSegments(bytesMin);
         }
     }
 }

@@ -147,7 +147,7 @@ public final class ShardData implements Closeable {
         }
         state.setListener(listenerOf.apply(state));
         long journalFile = JournalInspection.newestFile(directory.disk(), directory.journal()) + 1;
-        Journal journal = journals.open(replay.applied(), state);
+        Journal journal = journals.open(replay.applied(), journals.isLocal() ? state : memory.guard(state));
         if (!journals.isShared()) {
             directory.lastStart().advanceTo(journalFile);
         }

@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.core.backlog.Status;
@@ -16,6 +17,7 @@ import io.mq.core.command.LeaseCommand.Want;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.Verb;
 import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.StateMachine;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
@@ -126,6 +128,21 @@ class RecoveryMemoryTest {
                         .hasSize(MESSAGES)
                         .allMatch(item -> item.notes().reason().length() == 200);
             }
+        }
+    }
+
+    @Test
+    void raftLogStopsBeforeTheStateOutgrowsTheHeap() throws IOException {
+        settleAll(Verb.NACK, true);
+        try (ShardData shard = open(Long.MAX_VALUE)) {
+            StateMachine guarded = new RecoveryMemory(SMALL_HEAP).guard(shard.state());
+            Verdict nack = new Verdict(0, 1, Verb.NACK, Optional.empty(), "more");
+            SettleCommand next =
+                    new SettleCommand(new QueueId("g0", topic.partition(0)), 0, RetryPolicy.DEFAULTS, List.of(nack));
+
+            assertThatThrownBy(() -> guarded.apply(Long.MAX_VALUE, next))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContaining("-Xmx");
         }
     }
 
