@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.core.error.Deadlines;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
@@ -16,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,8 @@ record EventLoops(
         EventLoopGroup workers,
         ChannelFactory<? extends ServerChannel> channels,
         ChannelFactory<? extends Channel> clients) {
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
     private static final ThreadLocal<Optional<Executor>> CURRENT = new ThreadLocal<>();
 
@@ -75,7 +79,9 @@ record EventLoops(
     void stop() {
         var acceptorStopped = acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         var workersStopped = workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        acceptorStopped.awaitUninterruptibly();
-        workersStopped.awaitUninterruptibly();
+        if (!acceptorStopped.awaitUninterruptibly(STOP_TIMEOUT.toMillis())
+                || !workersStopped.awaitUninterruptibly(STOP_TIMEOUT.toMillis())) {
+            var unused = Deadlines.logMissed("stopping gRPC's event loops", STOP_TIMEOUT);
+        }
     }
 }

@@ -61,8 +61,10 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onHalfClose() {
-                tracer.settle();
-                super.onHalfClose();
+                // A request that is being refused must not take effect, because its client will send it again.
+                if (tracer.tryComplete()) {
+                    super.onHalfClose();
+                }
             }
         };
     }
@@ -86,6 +88,9 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
 
         /** Guarded by {@code this}. */
         private boolean isEnding;
+
+        /** Whether the single request has gone to its handler. Guarded by {@code this}. */
+        private boolean isComplete;
 
         /** Whether gRPC keeps the request until the client says that no other follows. */
         private boolean isSingleRequest;
@@ -123,9 +128,18 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
             memory.charge(bytes);
         }
 
+        synchronized boolean tryComplete() {
+            settle();
+            isComplete = !isEnding;
+            return isComplete;
+        }
+
         /** What the call has is as good as given back: counted until then, it would have others ended, too. */
         private void end() {
             synchronized (this) {
+                if (isComplete) {
+                    return;
+                }
                 isEnding = true;
                 settle();
             }

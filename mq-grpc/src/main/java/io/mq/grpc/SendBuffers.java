@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,6 +35,9 @@ final class SendBuffers {
     /** Calls that are not ready, longest first. Guarded by {@code this}. */
     private final Set<Call<?, ?>> stalled = new LinkedHashSet<>();
 
+    /** Open calls that may send more than one response. */
+    private final AtomicInteger streams = new AtomicInteger();
+
     SendBuffers(MemoryAccount memory) {
         this.memory = memory;
     }
@@ -45,6 +49,12 @@ final class SendBuffers {
     /** Whether messages should wait in the {@link SendRoom} instead, before calls have to be reset here. */
     boolean isNearlyFull() {
         return memory.used() >= memory.limit() / 4 * 3;
+    }
+
+    /** A stream is charged only once it is not ready, so the thresholds of all streams together must fit the share. */
+    private int readyBytesMax() {
+        long bytes = memory.limit() / 2 / Math.max(1, streams.get());
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(SHORT_READY_BYTES, bytes));
     }
 
     /** @param sentBytes how much the call has written so far */
@@ -122,8 +132,11 @@ final class SendBuffers {
 
         @Override
         public void sendMessage(A message) {
-            if (readyBytes < wantedReadyBytes && !isShort()) {
-                useThreshold(wantedReadyBytes);
+            int allowed = Math.min(wantedReadyBytes, readyBytesMax());
+            // gRPC calls onReady when the queue drains below the threshold, but not when the threshold rises above the
+            // queue.
+            if (allowed < readyBytes || (allowed > readyBytes && !isShort() && isReady())) {
+                useThreshold(allowed);
             }
             long before = sentBytes.getAsLong();
             super.sendMessage(message);
@@ -163,8 +176,14 @@ final class SendBuffers {
             }
         }
 
+        private void end() {
+            streams.addAndGet(isUnary() ? 0 : -1);
+            remove(this, true);
+        }
+
         /** The call's listener, which also releases what is charged. */
         Listener<Q> listenedToBy(Listener<Q> handler) {
+            streams.addAndGet(isUnary() ? 0 : 1);
             return new SimpleForwardingServerCallListener<>(handler) {
                 @Override
                 public void onReady() {
@@ -174,13 +193,13 @@ final class SendBuffers {
 
                 @Override
                 public void onComplete() {
-                    remove(Call.this, true);
+                    end();
                     super.onComplete();
                 }
 
                 @Override
                 public void onCancel() {
-                    remove(Call.this, true);
+                    end();
                     super.onCancel();
                 }
             };

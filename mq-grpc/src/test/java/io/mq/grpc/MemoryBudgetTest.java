@@ -77,6 +77,25 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void manyStreamsThatDoNotReadAreChargedBeforeTheDefaultThreshold() throws Exception {
+        MemoryAccount buffers = account(Share.GRPC_BUFFERS);
+        try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
+            for (int i = 0; i < 200; i++) {
+                call(client, i, "Subscribe", Requests.reader("t"));
+                client.endRequest(2 * i + 1);
+            }
+            client.ping();
+            client.awaitPong();
+
+            // Less than gRPC's 32 KiB for each stream, but more than the share for all.
+            server.fill("t", 25, 1000);
+
+            await().until(() -> buffers.used() > buffers.limit() / 4);
+        }
+        await().until(() -> buffers.used() == 0);
+    }
+
+    @Test
     void fanOutBeyondTheBuffersReachesEverySubscriber() throws Exception {
         var subscribers = Stream.generate(() -> server.subscribe(Requests.reader("t")))
                 .limit(300)
