@@ -45,10 +45,12 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        answers.exchange().beginLongPoll(wait);
-        return answers.load(memory -> offset == null
-                        ? session.fetchOldest(topic, partition, max, maxBytes, wait, memory)
-                        : session.fetch(topic, partition, offset, max, maxBytes, wait, memory))
+        return answers.exchange()
+                .longPoll(
+                        wait,
+                        () -> answers.<Fetched>load(memory -> offset == null
+                                ? session.fetchOldest(topic, partition, max, maxBytes, wait, memory)
+                                : session.fetch(topic, partition, offset, max, maxBytes, wait, memory)))
                 .thenCompose(fetched -> send(fetched, encoding));
     }
 

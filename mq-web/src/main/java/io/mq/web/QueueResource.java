@@ -94,8 +94,9 @@ public class QueueResource {
                 Optional.ofNullable(asked.lease()));
         Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
-        answers.exchange().beginLongPoll(wait);
-        return answers.after(session.queues().receive(request, Objects.requireNonNullElse(asked.max(), 1), wait))
+        int max = Objects.requireNonNullElse(asked.max(), 1);
+        return answers.after(
+                        answers.exchange().longPoll(wait, () -> session.queues().receive(request, max, wait)))
                 .thenCompose(parcel -> send(parcel, encoding));
     }
 

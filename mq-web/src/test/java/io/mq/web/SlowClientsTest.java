@@ -2,12 +2,14 @@ package io.mq.web;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.Leadership;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +31,8 @@ class SlowClientsTest {
     /** More than the kernel's send buffer takes. */
     private static final int LARGE = 6 << 20;
 
+    private static final long HEAP_BYTES = 128 << 20;
+
     private static final String MESSAGES = "/api/v1/topics/t/messages";
     private static final String RECEIVE = "/api/v1/topics/t/groups/g/receive";
     private static final String JSON = "Content-Type: application/json";
@@ -47,7 +51,8 @@ class SlowClientsTest {
                 Map.of(
                         "mq.journal.file-bytes", "32MiB",
                         "mq.limits.message-bytes-max", "7MiB",
-                        "mq.limits.in-flight-bytes-max", "8MiB"));
+                        "mq.limits.in-flight-bytes-max", "8MiB"),
+                HEAP_BYTES);
         http = new RawHttp(node.address());
         requests = node.broker().memory().account(Share.HTTP_REQUESTS);
         responses = node.broker().memory().account(Share.HTTP_RESPONSES);
@@ -162,6 +167,65 @@ class SlowClientsTest {
             return requests.used() == 0;
         });
         assertThat(stalled.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void largeHeadersOfOpenRequestsAreLimited() throws IOException {
+        int headerBytes = 200_000;
+        String head =
+                "POST %s HTTP/1.1\r\nHost: mq\r\nX-Large: %s\r\nContent-Length: 10\r\nExpect: 100-continue\r\n\r\n"
+                        .formatted(MESSAGES, "x".repeat(headerBytes));
+        long fitting = HEAP_BYTES / 16 / 4 * 3 / (headerBytes + 100);
+        for (int i = 0; i < fitting; i++) {
+            assertThat(open(head).getInputStream().readNBytes(12))
+                    .asString(US_ASCII)
+                    .isEqualTo("HTTP/1.1 100");
+        }
+
+        assertThat(open(head).getInputStream().readAllBytes())
+                .asString(US_ASCII)
+                .contains("HTTP/1.1 429")
+                .contains("'http-headers'");
+        assertBystanderIsServed();
+
+        closeClients();
+        await().atMost(PATIENCE)
+                .until(
+                        () -> http.send("GET", "/api/v1/topics", new byte[0], "X-Large: " + "x".repeat(headerBytes))
+                                .status(),
+                        status -> status == 200);
+    }
+
+    @Test
+    void clientThatReadsNoResponsesWithoutABodyIsDisconnected() throws IOException {
+        byte[] requests =
+                "HEAD /api/v1/topics HTTP/1.1\r\nHost: mq\r\n\r\n".repeat(100).getBytes(US_ASCII);
+        OutputStream client = open("").getOutputStream();
+
+        assertThatIOException().isThrownBy(() -> {
+            while (true) {
+                client.write(requests);
+            }
+        });
+        assertBystanderIsServed();
+    }
+
+    @Test
+    void longPollCountsUntilTheBrokerAnswersEvenIfItsClientHasGone() throws IOException {
+        String poll = "/api/v1/topics/t/partitions/0/messages?offset=0&wait=";
+        while (!http.send("GET", poll + "1ms", new byte[0]).body().contains("'http-long-polls'")) {
+            for (int i = 0; i < 50; i++) {
+                open(request("GET " + poll + "30s", 0, ""));
+            }
+        }
+
+        closeClients();
+        node.passTenSeconds();
+        assertThat(http.send("GET", poll + "1ms", new byte[0]).status()).isEqualTo(429);
+
+        assertBystanderIsServed();
+        await().atMost(PATIENCE)
+                .until(() -> http.send("GET", poll + "1ms", new byte[0]).status() == 200);
     }
 
     @Test

@@ -74,6 +74,10 @@ final class WebFixture implements AutoCloseable {
     }
 
     WebFixture(Path directory, Leadership leadership, Map<String, String> more) throws IOException {
+        this(directory, leadership, more, Runtime.getRuntime().maxMemory());
+    }
+
+    WebFixture(Path directory, Leadership leadership, Map<String, String> more, long heapBytes) throws IOException {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "mq.data-dir", directory.toString(),
                 "mq.journal.file-bytes", "4MiB",
@@ -85,7 +89,7 @@ final class WebFixture implements AutoCloseable {
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
         broker = Broker.open(
-                BrokerConfig.from(configuration),
+                BrokerConfig.from(configuration, heapBytes),
                 new BrokerPlatform(
                         real.disk(),
                         real.clock(),

@@ -28,8 +28,8 @@ final class Connections extends ConnectionProbe.Adapter {
     /** Bounds what a request holds before it is charged. The default is the socket's whole receive buffer. */
     private static final int READ_BYTES = 32 << 10;
 
-    /** An unfinished head up to this size is part of what any connection may keep. */
-    private static final int SMALL_HEAD_BYTES = 8 << 10;
+    /** A head up to this size is part of what any connection may keep. */
+    static final int SMALL_HEAD_BYTES = 8 << 10;
 
     private record Client(boolean isRefused, AtomicLong unparsedBytes) {}
 

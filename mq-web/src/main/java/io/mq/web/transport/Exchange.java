@@ -6,7 +6,9 @@ import jakarta.servlet.ServletRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.glassfish.grizzly.Closeable;
 import org.glassfish.grizzly.Connection;
 
@@ -42,7 +44,7 @@ public final class Exchange {
     private long unsentBytes;
 
     private CompletableFuture<Void> sent = SENT;
-    private boolean isLongPoll;
+    private long headBytes;
     private boolean isResponseComplete;
     private boolean isClosed;
 
@@ -91,14 +93,34 @@ public final class Exchange {
     }
 
     /**
-     * Counts the request as one that waits for messages, unless the wait is zero.
+     * Makes a call that may wait for messages. It counts until the broker answers, even if the client has gone, because the broker
+     * keeps the request in memory that long.
      *
-     * @throws BrokerException {@link Reason#BROKER_BUSY} if too many do
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if too many wait
      */
-    public synchronized void beginLongPoll(Duration wait) {
-        if (!wait.isZero() && !isLongPoll && !isClosed) {
-            all.beginLongPoll();
-            isLongPoll = true;
+    public <T> CompletionStage<T> longPoll(Duration wait, Supplier<CompletionStage<T>> call) {
+        if (wait.isZero()) {
+            return call.get();
+        }
+        all.beginLongPoll();
+        try {
+            return call.get().whenComplete((result, failure) -> all.endLongPoll());
+        } catch (RuntimeException e) {
+            all.endLongPoll();
+            throw e;
+        }
+    }
+
+    /** Counts the request line and headers until the exchange ends, or refuses the request. */
+    synchronized boolean tryHoldHead(long bytes) {
+        try {
+            headBytes = isClosed ? 0 : bytes;
+            all.acquireHead(headBytes);
+            return true;
+        } catch (BrokerException e) {
+            headBytes = 0;
+            refuse(e);
+            return false;
         }
     }
 
@@ -178,24 +200,27 @@ public final class Exchange {
         }
     }
 
-    /** Closes the connection without sending what is queued, so that the client cannot take a part for the whole. */
+    /**
+     * Closes the connection without sending what is queued, so that the client cannot take a part for the whole. With HTTP/2 this ends
+     * its other streams too: Grizzly has no public way to reset one.
+     */
     public void abort() {
         connection.terminateSilently();
         close();
     }
 
     void close() {
-        boolean wasLongPoll;
+        long heldHeadBytes;
         synchronized (this) {
             if (isClosed) {
                 return;
             }
             isClosed = true;
-            wasLongPoll = isLongPoll;
+            heldHeadBytes = headBytes;
         }
         request.close();
         response.close();
-        all.remove(this, wasLongPoll);
+        all.remove(this, heldHeadBytes);
         whenSent().complete(null);
     }
 }

@@ -40,6 +40,8 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.http.util.Header;
 import org.glassfish.grizzly.http.util.HttpStatus;
+import org.glassfish.grizzly.http.util.MimeHeaders;
+import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
  * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking. A
@@ -66,6 +68,11 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
     /** Names and numbers around a message, in JSON. */
     private static final long BODY_OVERHEAD_BYTES = 1 << 20;
+
+    /** What Grizzly keeps for an HTTP/2 stream with a small head. */
+    private static final int STREAM_BYTES = 4 << 10;
+
+    private static final int CANCELLED_BYTES_MAX = 2 << 20;
 
     private final Transport transport;
     private final Exchanges exchanges;
@@ -188,6 +195,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 // A client that sends requests without reading responses would otherwise have them all queued.
                 return suspend(filters, before.whenSent(), filters::resume);
             }
+            if (hasUnreadHeads(filters.getConnection(), request)) {
+                filters.getConnection().terminateSilently();
+                return filters.getStopAction();
+            }
             exchange = begin(filters, request, content);
             CompletableFuture<Void> signedIn = signInByToken(request, exchange);
             if (!signedIn.isDone()) {
@@ -197,6 +208,29 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return request.getAttribute(UPLOAD) instanceof Upload upload
                 ? collect(filters, content, exchange, upload)
                 : filters.getInvokeAction();
+    }
+
+    /** Only bodies are charged, so a client that reads nothing could queue responses without a body for ever. */
+    private boolean hasUnreadHeads(Connection<?> connection, HttpRequestPacket request) {
+        int queuedBytes = ((NIOConnection) connection).getAsyncWriteQueue().spaceInBytes();
+        // Frames of a cancelled stream may still be queued after its charge has ended.
+        int allowedBytes = isStream(connection, request) ? CANCELLED_BYTES_MAX : HttpMemory.TINY_BYTES;
+        return queuedBytes > allowedBytes + 2 * exchanges.responses().usedBytes();
+    }
+
+    private static boolean isStream(Connection<?> connection, HttpRequestPacket request) {
+        return request.getProcessingState().getHttpContext().getCloseable() != connection;
+    }
+
+    /** What the limit on connections does not cover: large heads, and the many requests of an HTTP/2 connection. */
+    private static long headBytes(HttpRequestPacket request, boolean isStream) {
+        long bytes = (long) request.getRequestURIRef().getRequestURIBC().getLength()
+                + request.getQueryStringDC().getLength();
+        MimeHeaders headers = request.getHeaders();
+        for (int i = 0; i < headers.size(); i++) {
+            bytes += headers.getName(i).getLength() + headers.getValue(i).getLength();
+        }
+        return bytes > Connections.SMALL_HEAD_BYTES ? bytes : isStream ? STREAM_BYTES : 0;
     }
 
     private Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
@@ -211,7 +245,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             exchange.refuse(refusal);
             request.getResponse().setHeader(Header.Connection, "close");
         });
-        if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
+        if (!exchange.tryHoldHead(headBytes(request, isStream(filters.getConnection(), request)))) {
+            // Answered at once, because waiting for the body would keep the head in memory. Grizzly would also wait for
+            // the body
+            // before it closes the connection, unless it is marked as broken.
+            request.setContentBroken(true);
+            request.getResponse().setHeader(Header.Connection, "close");
+        } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
             // Grizzly takes all that follows on the connection for the body, which therefore never ends.
             if (request.isIgnoreContentModifiers()
                     && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.glassfish.grizzly.Closeable;
 import org.glassfish.grizzly.Connection;
 
@@ -34,6 +35,8 @@ final class Exchanges {
     private final Executor workers;
     private final int longPollsMax;
     private final Semaphore longPolls;
+    private final long headBytesMax;
+    private final AtomicLong headBytes = new AtomicLong();
 
     Exchanges(MemoryBudget memory, Executor workers) {
         this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS));
@@ -41,6 +44,7 @@ final class Exchanges {
         this.workers = workers;
         this.longPollsMax = (int) (memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL);
         this.longPolls = new Semaphore(longPollsMax);
+        this.headBytesMax = memory.limits().heapBytes() / 16;
     }
 
     HttpMemory requests() {
@@ -82,6 +86,7 @@ final class Exchanges {
         return exchange;
     }
 
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} */
     void beginLongPoll() {
         if (!longPolls.tryAcquire()) {
             throw BrokerException.of(
@@ -93,11 +98,31 @@ final class Exchanges {
         }
     }
 
-    void remove(Exchange exchange, boolean wasLongPoll) {
-        open.remove(exchange);
-        if (wasLongPoll) {
-            longPolls.release();
+    void endLongPoll() {
+        longPolls.release();
+    }
+
+    /**
+     * Counts the request line and headers of an open request. Large ones leave a quarter of the limit to the others.
+     *
+     * @throws BrokerException {@link Reason#BROKER_BUSY}
+     */
+    void acquireHead(long bytes) {
+        long limit = bytes > Connections.SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
+        if (headBytes.addAndGet(bytes) > limit) {
+            headBytes.addAndGet(-bytes);
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "the URLs and headers of open requests use up to %d bytes at this node, which is the limit 'http-headers'; try again later, or raise the heap (-Xmx)"
+                                    .formatted(headBytesMax),
+                            Map.of("limit", "http-headers", "max", Long.toString(headBytesMax)))
+                    .retryAfter(Duration.ofSeconds(1));
         }
+    }
+
+    void remove(Exchange exchange, long acquiredHeadBytes) {
+        open.remove(exchange);
+        headBytes.addAndGet(-acquiredHeadBytes);
     }
 
     /** Disconnects stalled clients, and frees what closed connections held. Called once in each {@link Pace#TICK}. */

@@ -40,6 +40,10 @@ public final class HttpMemory {
         this.headroom = account.limit() / 8;
     }
 
+    long usedBytes() {
+        return account.used();
+    }
+
     /** Whether somebody waits or was refused since the last call, or small bodies alone fill the share. */
     boolean isContended() {
         long before = refusalsSeen;
