@@ -2,6 +2,7 @@ package io.mq.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.Slices;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import java.io.ByteArrayOutputStream;
@@ -84,9 +85,7 @@ final class MessageBody implements BodySource {
 
     /** A small message would otherwise keep its whole batch in memory. */
     private static ByteBuffer detached(ByteBuffer bytes) {
-        return bytes.hasArray() && bytes.array().length - bytes.remaining() <= bytes.remaining() / 16
-                ? bytes.duplicate()
-                : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+        return Slices.detach(bytes, bytes.remaining() / 16);
     }
 
     /** The memory that it keeps until it is sent. */

@@ -106,6 +106,8 @@ public final class ReadPool extends ThreadPoolExecutor {
         if (change > 0) {
             setMaximumPoolSize(size);
             setCorePoolSize(size);
+            // setCorePoolSize starts no thread for a task that is being queued at this moment.
+            prestartCoreThread();
         } else {
             setCorePoolSize(size);
             setMaximumPoolSize(size);

@@ -4,6 +4,7 @@ import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.batch.Slices;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
@@ -87,9 +88,9 @@ final class StoredRecords {
      *     DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
-        Optional<Batch> batch = remembered(place)
-                .filter(found -> !ReadPool.needsAdmission(found.uncompressedSize))
-                .or(() -> read(place));
+        // Looked up twice, so that the batch can be evicted while this task waits for memory.
+        ReadPool.admit(remembered(place).map(Batch::uncompressedSize).orElse(0));
+        Optional<Batch> batch = remembered(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
     }
 
@@ -136,13 +137,7 @@ final class StoredRecords {
         ByteBuffer bytes = batch.records.get((int) (place.offset() - batch.first.offset()));
         try {
             RecordCodec.requireReadable(bytes.duplicate());
-            // A copy, so that a small record does not keep its whole batch on the heap.
-            ByteBuffer own = bytes.remaining() > batch.heapBytes / 2
-                    ? bytes
-                    : ByteBuffer.allocate(bytes.remaining())
-                            .put(bytes.duplicate())
-                            .flip();
-            Record record = RecordCodec.decodeCompactly(own);
+            Record record = RecordCodec.decodeCompactly(Slices.detach(bytes, bytes.remaining()));
             return Optional.of(new Stored(record, bytes.remaining() + record.headerOverheadBytes(), batch.appendedAt));
         } catch (InvalidBatchException e) {
             state.topic(place.log().topicId())

@@ -336,7 +336,7 @@ public final class SegmentLog {
                 return newest;
             }
             LogSegment segment = segments.with(offset);
-            CorruptFileException damage = notFound(segment, offset);
+            CorruptFileException damage = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);
                 if (!slice.isEmpty()) {
@@ -352,7 +352,7 @@ public final class SegmentLog {
             }
             // Another file may have come in its place, with other positions.
             if (!cursor.forgetPlace() && segments.isPresent(segment)) {
-                throw damage;
+                throw damage != null ? damage : notFound(segment, offset);
             }
         }
     }

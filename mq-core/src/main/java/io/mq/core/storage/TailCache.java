@@ -1,8 +1,8 @@
 package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
+import io.mq.batch.Slices;
 import io.mq.core.storage.LogTail.Placed;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -51,11 +51,7 @@ final class TailCache {
 
     /** A batch that is a small part of a journal block or a Raft entry would keep all of that in memory. */
     private static RecordBatch detached(RecordBatch batch) {
-        ByteBuffer bytes = batch.bytes();
-        return bytes.hasArray() && bytes.array().length - bytes.remaining() <= OVERHEAD_BYTES
-                ? batch
-                : RecordBatch.wrap(
-                        ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
+        return RecordBatch.wrap(Slices.detach(batch.bytes(), OVERHEAD_BYTES));
     }
 
     private void add(Kept kept) {
