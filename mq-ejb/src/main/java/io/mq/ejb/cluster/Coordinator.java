@@ -141,7 +141,7 @@ final class Coordinator {
     }
 
     /** Has the replica stand for election that has most of the log, so that the others may vote for it; but no unfit one. */
-    private void replace(String shard, String goneLeader, long term, List<NodeInfo> voters, Asked past) {
+    private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, Asked past) {
         long now = nanoClock.getAsLong();
         if (term == past.stoodTerm || now - past.stoodNanos < STAND_INTERVAL.toNanos()) {
             return;
@@ -160,10 +160,10 @@ final class Coordinator {
                     LOG.log(
                             Level.INFO,
                             "The leader {0} of shard {1} is gone; asking node {2} to stand for election",
-                            goneLeader,
+                            formerLeader,
                             shard,
                             best.nodeId());
-                    ask(peers, best, new NodeRequest.Stand(shard, goneLeader), PATIENCE);
+                    ask(peers, best, new NodeRequest.Stand(shard, formerLeader), PATIENCE);
                 });
     }
 

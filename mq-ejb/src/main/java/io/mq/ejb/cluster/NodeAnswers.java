@@ -158,8 +158,8 @@ final class NodeAnswers {
 
     /** Only where this node, too, finds the leader gone or unfit: the election would depose a healthy leader. */
     private void standFor(NodeRequest.Stand stand) throws IOException {
-        if (node.present().stream().noneMatch(each -> each.peerId().equals(stand.goneLeader()) && each.isFit())) {
-            membership(stand.shard()).standForElection(stand.goneLeader());
+        if (node.present().stream().noneMatch(each -> each.peerId().equals(stand.formerLeader()) && each.isFit())) {
+            membership(stand.shard()).standForElection(stand.formerLeader());
         }
     }
 }

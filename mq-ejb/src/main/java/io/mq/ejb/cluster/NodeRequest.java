@@ -34,14 +34,14 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To stand for election in a shard, because its leader is gone. Answered with nothing. */
-    record Stand(String shard, String goneLeader) implements NodeRequest {
+    /** Asks a replica to start an election, because the shard's leader is gone or unfit. The response is empty. */
+    record Stand(String shard, String formerLeader) implements NodeRequest {
 
         @Override
         public void writeTo(DataOutput out) throws IOException {
             out.writeByte(3);
             out.writeUTF(shard);
-            out.writeUTF(goneLeader);
+            out.writeUTF(formerLeader);
         }
     }
 

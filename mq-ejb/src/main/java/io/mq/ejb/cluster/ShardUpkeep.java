@@ -163,13 +163,18 @@ final class ShardUpkeep {
      * merely steps down usually wins again, because its election timer expires before its followers' timers.
      */
     private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
-        Map<String, Long> lags = status.lags();
-        members.stream()
-                .filter(node -> node.mayLead() && status.voters().contains(node.peerId()))
-                .filter(node -> lags.getOrDefault(node.peerId(), Long.MAX_VALUE) == 0)
-                .findFirst()
+        successor(members, status)
                 .ifPresent(node ->
                         Coordinator.ask(peers, node, new NodeRequest.Stand(shard(), self.peerId()), ASK_TIMEOUT));
+    }
+
+    /** A voter that lacks part of the leader's log would start an election that it cannot win. */
+    static Optional<NodeInfo> successor(List<NodeInfo> members, ShardStatus status) {
+        Map<String, Long> lags = status.lags();
+        return members.stream()
+                .filter(node -> node.mayLead() && status.voters().contains(node.peerId()))
+                .filter(node -> lags.getOrDefault(node.peerId(), Long.MAX_VALUE) == 0)
+                .findFirst();
     }
 
     /** A diverged replica may still win an election. It serves no client then, unless no other replica votes. */

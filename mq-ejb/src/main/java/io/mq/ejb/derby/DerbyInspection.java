@@ -3,6 +3,7 @@ package io.mq.ejb.derby;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,11 +42,18 @@ final class DerbyInspection {
         }
     }
 
-    private static Path copy(Path source, Path target) throws IOException {
+    /** Copies only the content, because Derby writes to the copy even if the source is a write-protected backup. */
+    private static Path copy(Path database, Path target) throws IOException {
+        Path source = database.toRealPath();
         for (Path path : DerbyDatabase.tree(source, Comparator.naturalOrder())) {
-            // A lock file would make the copy look as if another process had it open.
-            if (!path.toString().endsWith(".lck")) {
-                Files.copy(path, target.resolve(source.relativize(path)));
+            Path copy = target.resolve(source.relativize(path));
+            if (Files.isDirectory(path)) {
+                Files.createDirectories(copy);
+            } else if (!path.toString().endsWith(".lck")) {
+                // A lock file would make the copy look as if another process had it open.
+                try (InputStream content = Files.newInputStream(path)) {
+                    Files.copy(content, copy);
+                }
             }
         }
         return target;

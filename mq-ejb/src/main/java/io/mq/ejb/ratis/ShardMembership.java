@@ -162,7 +162,7 @@ public final class ShardMembership {
      * Has this replica stand for election at once instead of waiting for the leader's silence to last. It deposes a leader
      * that is well, so it is for who knows that it is not.
      */
-    public void standForElection(String goneLeader) throws IOException {
+    public void standForElection(String formerLeader) throws IOException {
         RaftServer server = node.server();
         ShardStatus status = replica.status();
         if (status.isLeading()) {
@@ -173,7 +173,7 @@ public final class ShardMembership {
         TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
         var unused = GuardedServer.of(server)
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                        .setServerRequest(node.request(replica.shard(), goneLeader, server.getId(), node.nextCall()))
+                        .setServerRequest(node.request(replica.shard(), formerLeader, server.getId(), node.nextCall()))
                         .setLeaderLastEntry(last.toProto())
                         .build());
     }

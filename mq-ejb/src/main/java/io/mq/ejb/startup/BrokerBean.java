@@ -53,7 +53,9 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.eclipse.microprofile.config.Config;
@@ -238,22 +240,16 @@ public class BrokerBean {
 
     @PreDestroy
     void stop() {
+        Stream.<AutoCloseable>of(broker, audit, node, certificates, singleSignOn.orElse(null))
+                .filter(Objects::nonNull)
+                .forEach(BrokerBean::close);
+    }
+
+    /** A failure must not keep the other parts open. Acknowledged data is safe whatever fails here. */
+    private static void close(AutoCloseable part) {
         try {
-            if (broker != null) {
-                broker.close();
-            }
-            if (audit != null) {
-                audit.close();
-            }
-            if (node != null) {
-                node.close();
-            }
-            if (certificates != null) {
-                certificates.close();
-            }
-            singleSignOn.ifPresent(JwtUsers::close);
-        } catch (IOException e) {
-            // A lifecycle method may not throw it. What was acknowledged is safe whatever failed here.
+            part.close();
+        } catch (Exception e) {
             LOG.log(Level.ERROR, "The broker did not close properly; the next start recovers", e);
         }
     }

@@ -8,9 +8,14 @@ import io.mq.core.broker.Broker;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
+import io.mq.ejb.ratis.LogEnd;
+import io.mq.ejb.ratis.ShardStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +61,26 @@ class StalledReplicaTest {
                                 .failsWithin(SOON)
                                 .withThrowableThat()
                                 .withMessageContaining("it is behind the others, or its replica has failed"));
+    }
+
+    @Test
+    void successorIsAFitVoterWithTheWholeLog() {
+        NodeInfo complete = NodeInfos.of("complete");
+        List<NodeInfo> unsuitable = List.of(
+                NodeInfos.of("leader"), NodeInfos.of("behind"), NodeInfos.of("observer"), complete.withFitness(false));
+        ShardStatus status = new ShardStatus(
+                true,
+                1,
+                Optional.of("leader.1"),
+                Set.of("leader.1", "behind.1", "complete.1"),
+                Set.of("observer.1"),
+                true,
+                new LogEnd(1, 100),
+                Map.of("behind.1", 99L, "observer.1", 100L, "complete.1", 100L));
+
+        assertThat(ShardUpkeep.successor(unsuitable, status)).isEmpty();
+        assertThat(ShardUpkeep.successor(List.of(NodeInfos.of("behind"), complete), status))
+                .contains(complete);
     }
 
     @Test
