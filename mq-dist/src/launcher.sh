@@ -147,7 +147,7 @@ bench() {
 chaos() {
     # Its optimizing compiler and its load threads would take the processors from the nodes whose delays it measures.
     with_servers -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-PrintWarnings \
-        -XX:ThreadPriorityPolicy=1 -XX:JavaPriority1_To_OSPriority=10 -jar "$chaos_jar" "$@"
+        -XX:ThreadPriorityPolicy=1 -XX:JavaPriority1_To_OSPriority=19 -XX:JavaPriority5_To_OSPriority=10 -jar "$chaos_jar" "$@"
 }
 
 cli() {

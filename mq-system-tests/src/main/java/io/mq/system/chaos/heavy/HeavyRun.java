@@ -31,7 +31,8 @@ public final class HeavyRun {
     private static final int OPERATIONS_PER_ROUND = 3;
     private static final int DELETING_THREADS = 8;
     private static final long POLL_MILLIS = 100;
-    private static final Duration SCRAPE_INTERVAL = Duration.ofMillis(500);
+    private static final Duration BUDGET_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(5);
 
     /** As long as several nodes take to boot on two busy cores. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
@@ -111,6 +112,11 @@ public final class HeavyRun {
                 .withJvm("-Xmx256m")
                 .withJvm("-XX:+CrashOnOutOfMemoryError")
                 .withJvm("-Xlog:gc:file=" + directory.resolve("gc-%p.log") + ":utctime")
+                // The nodes share the CPUs. Only GC keeps its priority, or the other nodes would lengthen each pause.
+                .withJvm("-XX:ThreadPriorityPolicy=1")
+                .withJvm("-XX:JavaPriority5_To_OSPriority=10")
+                .withJvm("-XX:CompilerThreadPriority=10")
+                .withJvm("-XX:-PrintWarnings")
                 .with("mq.checkpoint.interval", "3s")
                 .with("mq.retention.interval", "1s")
                 .with("mq.storage.segment-bytes", "8MiB")
@@ -167,22 +173,26 @@ public final class HeavyRun {
         }
         for (Node node : round.nodes()) {
             Api api = round.own(new Api(node));
-            var unused = round.startObserver("metrics of " + node.id(), () -> watchBudget(round, node, api));
+            Runnable checkBudget = () -> MemoryShares.findExceeded(round.call(() -> api.rest("GET", "node", Map.of())))
+                    .forEach(excess -> round.report(Finding.OVER_BUDGET, node.id() + ": " + excess));
+            repeat(round, "budget of " + node.id(), BUDGET_INTERVAL, checkBudget);
+            repeat(round, "metrics of " + node.id(), SCRAPE_INTERVAL, () -> round.call(api::metrics));
         }
     }
 
-    private static void watchBudget(Round round, Node node, Api api) {
-        while (!round.isOver()) {
-            try {
-                MemoryShares.findExceeded(round.call(api::metrics))
-                        .forEach(excess -> round.report(Finding.OVER_BUDGET, node.id() + ": " + excess));
-            } catch (FailedCall e) {
-                if (e.kind() == FailedCall.Kind.WRONG) {
-                    throw e;
+    private static void repeat(Round round, String name, Duration interval, Runnable call) {
+        var unused = round.startObserver(name, () -> {
+            while (!round.isOver()) {
+                try {
+                    call.run();
+                } catch (FailedCall e) {
+                    if (e.kind() == FailedCall.Kind.WRONG) {
+                        throw e;
+                    }
                 }
+                round.pause(interval);
             }
-            round.pause(SCRAPE_INTERVAL);
-        }
+        });
     }
 
     private List<CompletableFuture<Void>> startDeletions(Round round) {
