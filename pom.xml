@@ -299,25 +299,12 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <fork>true</fork>
+            <!-- Error Prone runs in Maven's JVM, which .mvn/jvm.config opens javac's packages in. -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF</arg>
-              <!-- A compiler's process ends before the optimizing compiler of its virtual machine has paid off. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -341,6 +328,7 @@
             </properties>
             <!-- Ends a test that ignores the interrupt of its timeout. -->
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -357,6 +345,7 @@
             </properties>
             <!-- Ends a test that ignores the interrupt of its timeout. -->
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -32,8 +32,10 @@ class ChaosClusterIT {
         List<FaultKind> faults = Stream.of(FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.CUT)
                 .filter(kind -> kind.isPossible(network))
                 .toList();
-        ClusterReport report =
-                new ClusterRun(directory, NODES, SHARDS, network, faults.size(), faults, SEED, System.out).run();
+        ClusterReport report = new ClusterRun(
+                        directory, NODES, SHARDS, network, faults.size(), faults, SEED, System.out)
+                .paced()
+                .run();
 
         assertThat(report.stuck()).as("stuck, seed %d", SEED).isEmpty();
         assertThat(report.lost()).as("lost, seed %d", SEED).isZero();

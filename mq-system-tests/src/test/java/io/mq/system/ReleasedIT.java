@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the released versions had stored is all there, and what programs use of it is as it was. */
+@SharesMachine
 class ReleasedIT {
 
     @TempDir
@@ -78,7 +79,6 @@ class ReleasedIT {
     }
 
     @Test
-    @SharesMachine
     void aSingleNodeOpensWithAllItHadAndAnswersAsBefore() throws Exception {
         assertKept("0.2.0", of020().singleNode());
     }
@@ -94,7 +94,6 @@ class ReleasedIT {
     }
 
     @Test
-    @SharesMachine
     void aSingleNodeOf030OpensWithItsQueuesUsersAndEncryptedMessages() throws Exception {
         assertKept("0.3.0", of030().singleNode());
     }

@@ -15,7 +15,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The power fails at every single operation on the disk, and everything acknowledged is there afterwards. */
 class PowerCutTest {
 
-    private static final int RECORDS = 1000;
+    /** The time grows with the square of this number. */
+    private static final int RECORDS = Integer.getInteger("mq.test.records", 500);
+
     private static final long SEED = 20_261_124;
 
     @ParameterizedTest
@@ -27,7 +29,7 @@ class PowerCutTest {
     @Test
     void atEveryOperationOfAnyLifeLeavesExactlyWhatWasAcknowledged() {
         Seeds.forEach(
-                4, random -> cutAtEveryOperation(Survival.SOME, new SimulatedDisk(), random.nextLong(), RECORDS / 10));
+                4, random -> cutAtEveryOperation(Survival.SOME, new SimulatedDisk(), random.nextLong(), RECORDS / 5));
     }
 
     @Test

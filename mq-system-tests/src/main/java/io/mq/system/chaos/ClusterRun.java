@@ -140,6 +140,12 @@ public final class ClusterRun {
         return this;
     }
 
+    /** Limits the rate of all producers, which shortens a run on a small machine. */
+    public ClusterRun paced() {
+        workload = LogWorkload.paced(seed);
+        return this;
+    }
+
     /** Has the workers of a queue group consume, in the place of log groups. */
     public ClusterRun withQueueWorkers() {
         workload = QueueWorkload.ofACluster(seed);

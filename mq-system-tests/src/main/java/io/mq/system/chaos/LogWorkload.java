@@ -151,6 +151,11 @@ final class LogWorkload implements Workload {
         return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
     }
 
+    /** As {@link #ofACluster}, but the serial producers leave CPU time for a node that restarts. */
+    static LogWorkload paced(long seed) {
+        return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(20)), CLUSTER_PACE, CLUSTER_PACE);
+    }
+
     /**
      * As much as all consumer groups keep up with.
      *

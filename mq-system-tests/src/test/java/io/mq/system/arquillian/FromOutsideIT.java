@@ -15,6 +15,7 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.SharesMachine;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that use the deployed application as its clients do: over gRPC and HTTP. */
 @ExtendWith(ArquillianExtension.class)
+@SharesMachine
 @RunAsClient
 class FromOutsideIT {
 
