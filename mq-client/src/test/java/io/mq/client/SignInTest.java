@@ -127,6 +127,22 @@ class SignInTest {
     }
 
     @Test
+    void workerWhoseUserWasDeletedFails() {
+        try (MqClient client = client().user("zoë", "naïve: pass").build();
+                QueueWorker worker =
+                        client.worker(WorkerConfig.group("g", TOPIC).build(), message -> {})) {
+            gate.expect("Basic other");
+            broker.groups().breakStreams(FakeGate.refusal());
+
+            assertThatThrownBy(worker.ended()::get)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            MqException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(Code.UNAUTHENTICATED));
+        }
+    }
+
+    @Test
     void tokensMayBeAwayForAMoment() {
         gate.expect("Bearer there");
         Iterator<String> tokens = List.of("away", "away", "away").iterator();

@@ -19,10 +19,7 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
@@ -168,19 +165,8 @@ class ArchitectureTest {
             .orShould()
             .callMethodWhere(target("cancel", Future.class));
 
-    /** Raft appends run on the common pool. */
     @ArchTest
-    static final ArchRule nobodyUsesTheCommonPool = noClasses()
-            .should()
-            .callMethodWhere(DescribedPredicate.describe(
-                    "that falls back to the common pool",
-                    call -> call.getTargetOwner().isAssignableTo(CompletionStage.class)
-                            && call.getName().matches(".*Async|delayedExecutor")
-                            && call.getTarget().getRawParameterTypes().stream()
-                                    .noneMatch(type -> type.isEquivalentTo(Executor.class))))
-            .orShould()
-            .dependOnClassesThat()
-            .belongToAnyOf(ForkJoinPool.class);
+    static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest
     static final ArchRule nobodyMakesRandomness = noClasses().should().callConstructor(Random.class);

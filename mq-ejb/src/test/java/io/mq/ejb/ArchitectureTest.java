@@ -1,6 +1,5 @@
 package io.mq.ejb;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
@@ -8,14 +7,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import io.mq.core.SharedRules;
 
 /** The arrows of the architecture page, as far as they begin in this module. */
 @AnalyzeClasses(packages = "io.mq.ejb", importOptions = DoNotIncludeTests.class)
@@ -74,21 +70,8 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.mq.ejb.cluster", "io.mq.ejb.jgroups", "org.jgroups.."));
 
-    /** Ratis needs that pool for every append of a follower. */
     @ArchTest
-    static final ArchRule nothingRunsOnTheCommonPool = noClasses()
-            .should()
-            .callMethodWhere(describe("the common pool runs the task", ArchitectureTest::usesCommonPool));
-
-    private static boolean usesCommonPool(JavaMethodCall call) {
-        String name = call.getName();
-        boolean isAsynchronous = call.getTargetOwner().isAssignableTo(CompletionStage.class)
-                && (name.endsWith("Async") || name.equals("delayedExecutor"));
-        boolean hasExecutor =
-                call.getTarget().getRawParameterTypes().stream().anyMatch(type -> type.isAssignableTo(Executor.class));
-        return (isAsynchronous && !hasExecutor)
-                || Set.of("commonPool", "parallel", "parallelStream").contains(name);
-    }
+    static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -26,7 +26,7 @@ public final class Backups {
     }
 
     /** @return how many messages were saved */
-    public long save(String name, BackupFile file) {
+    public long save(String name, BackupFile file, boolean skipsDamaged) {
         // The groups are read first, so that none is ahead of the saved messages.
         List<Json> groups = SavedGroups.describe(rest, name);
         Json topic = rest.get(Route.of("topics", name));
@@ -37,7 +37,12 @@ public final class Backups {
                 .with("groups", SavedGroups.asSaved(groups, name));
         SavedMessages messages;
         try (Progress progress = new Progress(shell, "saved")) {
-            messages = new SavedMessages(rest, topic, progress);
+            messages = new SavedMessages(rest, topic, progress, damage -> {
+                if (!skipsDamaged) {
+                    throw ExitException.failed(damage + "; --skip-damaged saves all other messages");
+                }
+                shell.note("Left out, as " + damage);
+            });
             file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
         noteLeftOut("expired or no longer readable", messages.missing(), "message");

@@ -4,8 +4,11 @@ import io.mq.cli.message.LogReader;
 import io.mq.cli.message.Reading;
 import io.mq.cli.message.Received;
 import io.mq.cli.message.Sink;
+import io.mq.cli.node.DamageException;
+import io.mq.cli.node.DamageException.Offsets;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
+import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.Stop;
@@ -13,14 +16,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Reads a topic for a backup. Each partition begins with the unsettled messages that queue groups keep beyond retention. */
 final class SavedMessages {
 
+    /** The most that the API allows. */
+    private static final int FETCH_MESSAGES_MAX = 1000;
+
     private final RestClient rest;
     private final Json topic;
     private final Progress progress;
+    private final Consumer<String> onDamage;
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
+    private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
     /** The end offsets of the partitions whose kept messages have not been read yet. */
     private final Map<Integer, Long> unvisited = new LinkedHashMap<>();
@@ -28,11 +37,15 @@ final class SavedMessages {
     private long saved;
     private long savedBeforeStart;
 
-    /** @param topic the node's description of it */
-    SavedMessages(RestClient rest, Json topic, Progress progress) {
+    /**
+     * @param topic the node's description of it
+     * @param onDamage is told which messages are damaged; they are left out unless it throws
+     */
+    SavedMessages(RestClient rest, Json topic, Progress progress, Consumer<String> onDamage) {
         this.rest = rest;
         this.topic = topic;
         this.progress = progress;
+        this.onDamage = onDamage;
         for (Json partition : topic.objects("partitions")) {
             int number = (int) partition.number("partition");
             startOffsets.put(number, partition.number("startOffset"));
@@ -47,21 +60,48 @@ final class SavedMessages {
                 readKept(message.partition(), message.offset(), file, stop);
             }
             save(message, file);
+            nextOffsets.put(message.partition(), message.offset() + 1);
         };
-        new LogReader(Reading.whole(topic.text("name")), log, stop).read(rest, topic);
+        try {
+            new LogReader(Reading.whole(topic.text("name")), log, stop).read(rest, topic);
+        } catch (DamageException e) {
+            // Damage ends a stream, whereas a fetch names the damaged offsets and can go on after them.
+            for (Json partition : topic.objects("partitions")) {
+                int number = (int) partition.number("partition");
+                Route route = messagesOf(number).with("max", FETCH_MESSAGES_MAX);
+                fetch(route, number, nextOffsets.get(number), partition.number("endOffset"), log, stop);
+            }
+        }
         unvisited.forEach((partition, end) -> readKept(partition, end, file, stop));
     }
 
+    private Route messagesOf(int partition) {
+        return Route.of("topics", topic.text("name"), "partitions", partition, "messages");
+    }
+
     private void readKept(int partition, long toExclusive, Sink file, Stop stop) {
-        String name = topic.text("name");
-        Route kept = Route.of("topics", name, "partitions", partition, "messages", "kept");
-        for (long next = 0; next < toExclusive; ) {
+        fetch(messagesOf(partition).below("kept"), partition, 0L, toExclusive, message -> save(message, file), stop);
+    }
+
+    /** @param fromInclusive null for the oldest message */
+    private void fetch(Route route, int partition, Long fromInclusive, long toExclusive, Sink sink, Stop stop) {
+        for (Long next = fromInclusive; next == null || next < toExclusive; ) {
             stop.check();
-            List<Received> page = rest.get(kept.with("offset", next)).objects("messages").stream()
-                    .map(message -> Received.of(name, message.with("partition", partition)))
-                    .toList();
-            page.stream().filter(message -> message.offset() < toExclusive).forEach(message -> save(message, file));
-            next = page.isEmpty() ? toExclusive : page.get(page.size() - 1).offset() + 1;
+            try {
+                List<Received> page = rest.get(route.with("offset", next)).objects("messages").stream()
+                        .map(message -> Received.of(topic.text("name"), message.with("partition", partition)))
+                        .toList();
+                page.stream().filter(message -> message.offset() < toExclusive).forEach(sink::accept);
+                next = page.isEmpty() ? toExclusive : page.get(page.size() - 1).offset() + 1;
+            } catch (DamageException e) {
+                Offsets damaged = e.offsets().orElseThrow(() -> ExitException.failed(e.getMessage()));
+                next = damaged.toExclusive();
+                long first = damaged.fromInclusive();
+                if (first < toExclusive) {
+                    onDamage.accept("partition %d is damaged on disk at offset %d%s"
+                            .formatted(partition, first, next == first + 1 ? "" : " to " + (next - 1)));
+                }
+            }
         }
     }
 

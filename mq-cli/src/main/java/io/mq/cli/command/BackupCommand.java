@@ -22,7 +22,11 @@ public record BackupCommand(Call call) {
             name = "save",
             aliases = "create",
             description = "Save a topic's settings and messages, and how far its groups are.")
-    void save(@Parameters(paramLabel = "TOPIC") String topic, @Parameters(paramLabel = "FILE") Path path) {
+    void save(
+            @Parameters(paramLabel = "TOPIC") String topic,
+            @Parameters(paramLabel = "FILE") Path path,
+            @Option(names = "--skip-damaged", description = "Leave out damaged messages, and name them.")
+                    boolean skipsDamaged) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             // The new file takes the place of whatever has its name, even of a device or a link to one.
             Values.require(
@@ -31,7 +35,7 @@ public record BackupCommand(Call call) {
                 throw ExitException.failed(path + " is there already; --force replaces it");
             }
         }
-        tell("Saved", topic, backups().save(topic, file(path)));
+        tell("Saved", topic, backups().save(topic, file(path), skipsDamaged));
     }
 
     @Command(

@@ -1,6 +1,8 @@
 package io.mq.cli.node;
 
+import io.grpc.Status.Code;
 import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import java.util.List;
@@ -36,6 +38,9 @@ public final class Grpc {
         try (MqClient client = builder.build()) {
             return work.apply(client);
         } catch (MqException e) {
+            if (e.code() == Code.DATA_LOSS) {
+                throw new DamageException(inWords(e), Json.empty());
+            }
             throw ExitException.failed(
                     e.reason().isEmpty()
                             ? "gRPC at %s fails: %s; --grpc names another address".formatted(address, inWords(e))

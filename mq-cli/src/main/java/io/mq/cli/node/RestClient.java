@@ -122,10 +122,11 @@ public final class RestClient {
         }
         boolean isStranger = answer.status() == HttpStatus.SC_UNAUTHORIZED
                 && target.credentials().isEmpty();
-        String text = Json.parse(answer.body())
-                .filter(problem -> problem.has("detail"))
-                .map(this::inWords)
-                .orElseGet(() -> foreign(answer));
+        Json problem = Json.parse(answer.body()).orElse(Json.empty());
+        String text = problem.has("detail") ? inWords(problem) : foreign(answer);
+        if (problem.text("reason").equals("CORRUPT_DATA")) {
+            throw new DamageException(text, problem.object("metadata"));
+        }
         throw ExitException.failed(text + (isStranger ? "; --user or --token-file says who asks" : ""));
     }
 

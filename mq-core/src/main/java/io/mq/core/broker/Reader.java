@@ -11,6 +11,7 @@ import io.mq.core.delivery.Sieve;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
@@ -274,14 +275,19 @@ public final class Reader {
             if (e.reason() != Reason.BROKER_BUSY || messages.isEmpty()) {
                 throw e;
             }
-            return new Step<>(
-                    new Fetched(topic, id, log.start(), log.end(), messages),
-                    messages.get(messages.size() - 1).offset() + 1);
+        } catch (CorruptFileException e) {
+            if (messages.isEmpty()) {
+                throw context.unreadable(e).atOffsets(offset, log.endOfDamage(offset));
+            }
         } finally {
             if (messages.isEmpty()) {
                 var unused = memory.test(0);
             }
         }
+        // The answer ends early; the next read meets the obstacle.
+        return new Step<>(
+                new Fetched(topic, id, log.start(), log.end(), messages),
+                messages.get(messages.size() - 1).offset() + 1);
     }
 
     private Step<Fetched> gather(

@@ -63,6 +63,13 @@ public final class BrokerException extends RuntimeException {
         return new BrokerException(reason, getMessage(), metadata, Objects.requireNonNull(delay), getCause());
     }
 
+    /** The same failure of a read, with the offsets that are damaged. */
+    public BrokerException atOffsets(long fromInclusive, long toExclusive) {
+        Map<String, String> offsets =
+                Map.of("offset", Long.toString(fromInclusive), "next_offset", Long.toString(toExclusive));
+        return new BrokerException(reason, getMessage(), offsets, retryAfter, getCause());
+    }
+
     public Reason reason() {
         return reason;
     }

@@ -5,6 +5,7 @@ import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
@@ -52,7 +53,16 @@ public final class KeptMessages {
             next = holders.isEmpty() ? start : holders.lastKey() + 1;
             while (!holders.isEmpty() && bytes < QueueContext.BYTES_MAX) {
                 var first = holders.pollFirstEntry();
-                Optional<QueuedRecord> message = read(first.getKey(), first.getValue());
+                Optional<QueuedRecord> message;
+                try {
+                    message = read(first.getKey(), first.getValue());
+                } catch (BrokerException e) {
+                    if (messages.isEmpty()) {
+                        throw e;
+                    }
+                    // The next page reports it.
+                    break;
+                }
                 message.ifPresent(messages::add);
                 bytes +=
                         message.map(kept -> RecordCodec.weightOf(kept.record())).orElse(0);
@@ -85,14 +95,23 @@ public final class KeptMessages {
                 .toList());
     }
 
-    /** Empty where every group has settled the message since. */
+    /** Empty where every group has settled the message since. Throws where only damaged copies are left. */
     private Optional<QueuedRecord> read(long offset, List<Backlog> holders) {
+        BrokerException damage = null;
         for (Backlog backlog : holders) {
-            // Retention may move the copy between looking it up and reading it.
-            Optional<QueuedRecord> message = read(offset, backlog).or(() -> read(offset, backlog));
-            if (message.isPresent()) {
-                return message;
+            try {
+                // Retention may move the copy between looking it up and reading it.
+                Optional<QueuedRecord> message = read(offset, backlog).or(() -> read(offset, backlog));
+                if (message.isPresent()) {
+                    return message;
+                }
+            } catch (BrokerException e) {
+                DamagedRecords.requireDamage(e);
+                damage = e;
             }
+        }
+        if (damage != null) {
+            throw damage.atOffsets(offset, offset + 1);
         }
         return Optional.empty();
     }

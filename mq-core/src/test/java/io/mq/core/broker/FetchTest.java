@@ -221,7 +221,8 @@ class FetchTest {
             file.seek(100);
             file.write('!');
         }
-        BrokerException refusal = refusal(fetch(0, 10, 1000, Duration.ZERO));
+        assertThat(fetch(0, 10, 1000, Duration.ZERO).join().messages()).hasSize(1);
+        BrokerException refusal = refusal(fetch(1, 10, 1000, Duration.ZERO));
         assertThat(refusal.reason()).isEqualTo(Reason.CORRUPT_DATA);
         assertThat(refusal).hasMessageContaining(segment + "@");
         assertThat(fixture.broker().status().damages()).isEqualTo(1);

@@ -18,8 +18,10 @@ public final class SnapshotTransfer {
         IncomingSnapshot received = IncomingSnapshot.begin(receiver, sent.pieces());
         for (int piece = 0; piece < sent.pieces().size(); piece++) {
             long at = received.arrived(piece);
+            // A simulated disk copies the whole file at each write, so large pieces take large steps.
+            int bytesMax = (int) Math.max(BYTES_MAX, sent.pieces().get(piece).bytes() / 8);
             while (at < sent.pieces().get(piece).bytes()) {
-                ByteBuffer bytes = ByteBuffer.allocate(1 + random.nextInt(BYTES_MAX));
+                ByteBuffer bytes = ByteBuffer.allocate(1 + random.nextInt(bytesMax));
                 sent.read(piece, at, bytes);
                 received.append(piece, bytes.flip());
                 at = received.arrived(piece);

@@ -19,8 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -168,6 +170,42 @@ class DamagedMessagesTest extends QueueFixture {
         assertThat(list(DeliveryState.PARKED))
                 .extracting(listed -> text(listed.message().record()))
                 .containsExactly("sound");
+    }
+
+    private static void assertDamaged(CompletableFuture<?> read, String offset, String nextOffset) {
+        assertThatThrownBy(read::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.metadata())
+                                .isEqualTo(Map.of("offset", offset, "next_offset", nextOffset)));
+    }
+
+    @Test
+    void fetchEndsBeforeADamagedBatchAndThenNamesItsOffsets() throws IOException {
+        publish(record("first"));
+        publish(3, i -> record("<batch>"));
+        publish(record("last"));
+        damage("0", "<batch");
+
+        assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly("first");
+        assertDamaged(fixture.broker().reader().fetch(TOPIC, 0, 1, 10, 1000, Duration.ZERO), "1", "4");
+        assertThat(fixture.fetch(TOPIC, 0, 4)).containsExactly("last");
+    }
+
+    @Test
+    void keptMessageIsNamedIfNoGroupHasASoundCopy() throws IOException {
+        publish(record("<both>"), record("<one>"));
+        settle(receive(2), Action.PARK);
+        settle(TOPIC, "other", receive(TOPIC, "other", 1), Action.PARK);
+        fixture.passTime(Duration.ofDays(8));
+        await().atMost(Duration.ofMinutes(1)).until(() -> logStart(TOPIC) == 2);
+        damage("0.0", "<one");
+
+        assertThat(queues().operations().kept(TOPIC, 0, 0).join().messages())
+                .extracting(kept -> text(kept.record()))
+                .containsExactly("<both>");
+        assertDamaged(queues().operations().kept(TOPIC, 0, 1), "1", "2");
     }
 
     @Test

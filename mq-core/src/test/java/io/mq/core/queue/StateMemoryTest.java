@@ -187,6 +187,7 @@ class StateMemoryTest extends QueueFixture {
                         .singleElement()
                         .asString()
                         .contains("wait behind others of their keys", "settle the leased messages"));
+        assertThat(figures().pausedPartitions()).isOne();
         assertThat(explain(12_000).text()).contains(figures().pauses().get(0));
         assertThat(fixture.broker().groups().describe(GROUP).problems())
                 .containsAll(figures().pauses());

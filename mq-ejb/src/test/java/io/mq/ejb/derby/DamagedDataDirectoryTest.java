@@ -136,6 +136,16 @@ class DamagedDataDirectoryTest {
     }
 
     @Test
+    void inspectionFollowsASymbolicLinkToTheDatabase(@TempDir Path elsewhere) throws IOException {
+        Path database = root.resolve("checkpoint/derby");
+        Files.createSymbolicLink(database, Files.move(database, elsewhere.resolve("moved")));
+
+        assertThat(inspect()).isZero();
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("shard 0  index ", "all sound");
+    }
+
+    @Test
     void flippedBitInATableIsNamed() throws IOException {
         flipBit(filesWith(TOPIC).get(0), TOPIC);
 

@@ -88,8 +88,9 @@ import java.util.stream.Stream;
 
 /**
  * Commands of every type, in an order in which they take effect. Each name and text is as long as the edges accept with
- * all settings at their maximum, and of the characters that take most bytes. Batches and lists are only as large as is
- * quick: their lengths take four bytes, and the journal itself refuses a command that its files cannot hold.
+ * all settings at their maximum, and of the characters that take most bytes. One appended and one scheduled batch hold
+ * the largest message of the default settings. Other batches and lists are only as large as is quick: their lengths
+ * take four bytes, and the journal itself refuses a command that its files cannot hold.
  */
 final class LargestCommands {
 
@@ -106,6 +107,11 @@ final class LargestCommands {
     private static final Instant NOW = ShardDataFixture.NOW;
     private static final long MILLIS = NOW.toEpochMilli();
     private static final PartitionId PARTITION = new PartitionId(1, 0);
+
+    static final String LARGEST_PAYLOAD = "m".repeat(8 << 20);
+    static final PartitionId LARGEST_APPENDED = new PartitionId(1, 1);
+    static final PartitionId LARGEST_SCHEDULED = LARGEST_APPENDED.side(Lane.HOUR);
+
     private static final RetryPolicy RETRIES = RetryPolicy.DEFAULTS;
 
     private static final TopicConfig CONFIG = new TopicConfig(
@@ -154,6 +160,7 @@ final class LargestCommands {
         largest.addLogGroups();
         largest.addQueue();
         largest.addSchedule();
+        largest.addLargestMessages();
         largest.addAccess();
         largest.addEncryption();
         return largest.commands;
@@ -285,6 +292,12 @@ final class LargestCommands {
                 new ScheduleCommand(side, MILLIS + 1, batch(MESSAGES)),
                 new StoreDueTimesCommand(side, 0, batch(1)),
                 new UnscheduleCommand(PARTITION, List.of(new Place(side, 0)), Optional.of(batch(1)), List.of()));
+    }
+
+    private void addLargestMessages() {
+        add(
+                new AppendCommand(LARGEST_APPENDED, ShardDataFixture.batch(LARGEST_PAYLOAD)),
+                new ScheduleCommand(LARGEST_SCHEDULED, MILLIS + 1, ShardDataFixture.batch(LARGEST_PAYLOAD)));
     }
 
     private void addAccess() {

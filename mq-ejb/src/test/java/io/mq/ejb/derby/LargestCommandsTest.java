@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the edges accept, every later stage holds unchanged: the journal, Derby, a restart and a snapshot. */
 class LargestCommandsTest {
 
-    private static final JournalConfig JOURNAL = new JournalConfig(8 << 20, 1 << 20, 8 << 20, 32 << 10);
+    private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10);
 
     /** Old layouts that are only read, and the form in which the journal itself writes a large append. */
     private static final Set<CommandType> NEVER_SUBMITTED =
@@ -99,6 +100,9 @@ class LargestCommandsTest {
         try (ShardDataFixture receiver = ShardDataFixture.open(new SimulatedDisk(), store, journals);
                 OutgoingSnapshot sent = node.data().checkpointer().openSnapshot()) {
             receiver.data().install(SnapshotTransfer.fetch(sent, receiver.directory(), random), replica.get());
+            assertThat(List.of(LargestCommands.LARGEST_APPENDED, LargestCommands.LARGEST_SCHEDULED))
+                    .allMatch(log ->
+                            ShardDataFixture.payloads(receiver.log(log)).contains(LargestCommands.LARGEST_PAYLOAD));
         }
         return store.load();
     }

@@ -17,6 +17,7 @@ public final class ClusterWalk {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {
             browser.open("cluster").sees("Nodes 3 of 3", "Shards led 1 of 1");
+            browser.sees("Memory of " + nodeId, "Share Holds Used Limit Refusals");
             browser.press("Drain " + nodeId)
                     .sees("you can stop it without a gap")
                     .check("drain");

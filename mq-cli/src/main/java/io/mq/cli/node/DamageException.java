@@ -1,0 +1,24 @@
+package io.mq.cli.node;
+
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import java.util.Optional;
+
+/** A read has met damaged data. */
+public final class DamageException extends ExitException {
+
+    private final Json metadata;
+
+    public record Offsets(long fromInclusive, long toExclusive) {}
+
+    DamageException(String message, Json metadata) {
+        super(message);
+        this.metadata = metadata;
+    }
+
+    /** Empty unless the node has named the damaged messages. */
+    public Optional<Offsets> offsets() {
+        return metadata.find("next_offset")
+                .map(next -> new Offsets(Long.parseLong(metadata.text("offset")), Long.parseLong(next)));
+    }
+}

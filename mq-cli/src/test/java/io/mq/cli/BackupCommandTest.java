@@ -1,0 +1,95 @@
+package io.mq.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.mq.cli.shell.Json;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BackupCommandTest extends WithRecordingNode {
+
+    private static final String MESSAGES = "/api/v1/topics/t/partitions/0/messages";
+
+    /** Offsets 0 and 1 are kept copies. */
+    private static final Map<String, String> ANSWERS = Map.of(
+            "/api/v1/topics/t",
+            "{\"name\": \"t\", \"partitions\": [{\"partition\": 0, \"startOffset\": 2, \"endOffset\": 6}]}",
+            MESSAGES + "/kept?offset=0",
+            damage(0, 1),
+            MESSAGES + "/kept?offset=1",
+            message(1),
+            MESSAGES + "?max=1000",
+            message(2),
+            MESSAGES + "?max=1000&offset=3",
+            damage(3, 5),
+            MESSAGES + "?max=1000&offset=5",
+            message(5));
+
+    private static final class DamagedStreams extends MessageQueueServiceImplBase {
+        @Override
+        public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> responses) {
+            responses.onError(Status.DATA_LOSS.asException());
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(ConsumeRequest request) {}
+
+                @Override
+                public void onError(Throwable failure) {}
+
+                @Override
+                public void onCompleted() {}
+            };
+        }
+    }
+
+    private static String message(long offset) {
+        Json message = Json.of("offset", offset)
+                .with("timestamp", "2026-01-01T00:00:00Z")
+                .with("payload", "");
+        return Json.of("messages", List.of(message)).toString();
+    }
+
+    private static String damage(long offset, long next) {
+        return Json.of("reason", "CORRUPT_DATA")
+                .with("metadata", Json.of("offset", "" + offset).with("next_offset", "" + next))
+                .toString();
+    }
+
+    @Override
+    protected void answer(HttpExchange exchange) throws IOException {
+        String body = ANSWERS.getOrDefault(exchange.getRequestURI().toString(), "{}");
+        status = body.contains("CORRUPT_DATA") ? 500 : 200;
+        answers = request -> body;
+        super.answer(exchange);
+    }
+
+    @Test
+    void damagedMessagesAreNamedAndCanBeSkipped() throws IOException {
+        Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new DamagedStreams())
+                .build()
+                .start();
+        try {
+            String save = "backup save t file --grpc 127.0.0.1:" + grpc.getPort();
+
+            assertThat(mq.run(save).failed(1)).contains("0 is damaged on disk at offset 0; --skip-damaged");
+            assertThat(mq.home().resolve("file")).doesNotExist();
+
+            assertThat(mq.run(save + " --skip-damaged").failed(0))
+                    .contains("at offset 0", "at offset 3 to 4", "with 3 messages");
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+}
