@@ -99,7 +99,8 @@ class LauncherIT {
     void verifyInstallsTheBrowserWhereItIsMissing() throws IOException {
         shell.define("id", "echo 0");
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
-        shell.run("for tool in dirname readlink sed env curl openssl; do ln -s \"$(command -v $tool)\" bin; done");
+        String tools = "dirname readlink sed env mkdir touch curl openssl";
+        shell.run("for tool in " + tools + "; do ln -s \"$(command -v $tool)\" bin; done");
 
         assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).endsWith("verify -q\n");
         assertThat(home.resolve("apt")).content().contains("--no-install-recommends chromium chromium-driver -qq");
