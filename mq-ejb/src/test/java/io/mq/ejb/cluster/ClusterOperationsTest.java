@@ -37,10 +37,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole brokers, and what an operator sees of them and has them do. */
+@Tag("slow")
 class ClusterOperationsTest {
 
     private static final Path METRICS_PAGE = Path.of("..", "docs", "reference", "metrics.md");

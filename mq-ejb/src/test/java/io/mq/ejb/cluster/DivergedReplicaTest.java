@@ -20,10 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One replica's checkpoint is made to say that it has applied something else than the others. */
+@Tag("slow")
 class DivergedReplicaTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -33,10 +33,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole brokers that spread what they hold over three shards. */
+@Tag("slow")
 class ShardsTest {
 
     private static final Duration SOON = LocalCluster.SOON;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class StalledReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void replicaThatHasFailedIsGivenNoLeadership() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             Broker failed = startThree(cluster);
@@ -95,6 +97,7 @@ class StalledReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void failsHealthAndLeadsNothingUntilItAppliesAgain() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             Broker stalled = startThree(cluster);

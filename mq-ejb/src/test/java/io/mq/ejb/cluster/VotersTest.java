@@ -21,10 +21,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Five whole brokers, of which three vote in each of two shards. */
+@Tag("slow")
 class VotersTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

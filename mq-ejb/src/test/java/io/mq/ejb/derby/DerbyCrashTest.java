@@ -25,10 +25,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.derby.jdbc.EmbeddedDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store opens whatever an earlier process left, or says why not. */
+@Tag("slow")
 class DerbyCrashTest {
 
     @TempDir

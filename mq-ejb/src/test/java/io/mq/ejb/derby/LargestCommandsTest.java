@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the edges accept, every later stage holds unchanged: the journal, Derby, a restart and a snapshot. */
+@Tag("slow")
 class LargestCommandsTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10);

@@ -29,10 +29,12 @@ import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.dns.DNSResolver;
 import org.jgroups.protocols.dns.DNS_PING;
 import org.jgroups.stack.IpAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the shipped stack is to do beyond what JGroups does by default. */
+@Tag("slow")
 class ChannelStackTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -22,12 +22,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With certificates, nobody comes into the view who has none of the nodes' authority. */
+@Tag("slow")
 class ChannelTlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

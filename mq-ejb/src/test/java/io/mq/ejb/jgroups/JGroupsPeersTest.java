@@ -42,9 +42,11 @@ import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes find each other, say what they are, answer each other, and notice who is gone. */
+@Tag("slow")
 class JGroupsPeersTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dmq.fire.seeds=N} runs another number of seeds, from {@code -Dmq.fire.first=N} on; {@code -Dmq.fire.seed=N}
  * runs that one alone.
  */
+@Tag("slow")
 class EngineUnderFireTest {
 
     private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 40);

@@ -18,10 +18,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single node's checkpoint becomes where its log begins, and others take it over before they become replicas. */
+@Tag("slow")
 class GrowingGroupTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

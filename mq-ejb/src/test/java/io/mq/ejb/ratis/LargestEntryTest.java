@@ -10,10 +10,12 @@ import io.mq.ejb.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** By itself the engine takes 4 MiB at once: its log fails, or its leader falls, where an entry is larger. */
+@Tag("slow")
 class LargestEntryTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -28,10 +28,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real follower that has accepted an append and not logged it yet. The test plays the leaders and candidates. */
+@Tag("slow")
 class LateAppendsTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -23,10 +23,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a power cut and a bad disk leave of a log that the engine has written. */
+@Tag("slow")
 class LogFilesTest {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(16 << 10, 4 << 10, 1 << 20, 1);

@@ -25,12 +25,14 @@ import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With certificates, nobody comes to the log who has none of the nodes' authority. */
+@Tag("slow")
 class LogTlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

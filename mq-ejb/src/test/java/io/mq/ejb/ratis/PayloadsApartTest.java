@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas whose entries are large enough to have their payloads apart from the engine's files. */
+@Tag("slow")
 class PayloadsApartTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -6,8 +6,10 @@ import io.mq.core.journal.JournalConcurrencyContract;
 import io.mq.core.journal.RaftJournalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(64 << 10, 16 << 10, 1 << 20, 4);

@@ -7,8 +7,10 @@ import io.mq.core.journal.RaftJournalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RaftJournalContractTest extends JournalContract {
 
     /** One entry under way, so that what comes later waits in the journal. */

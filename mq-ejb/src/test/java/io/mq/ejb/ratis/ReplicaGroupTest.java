@@ -23,10 +23,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What three replicas promise together: order, and that nothing acknowledged is lost with one of them. */
+@Tag("slow")
 class ReplicaGroupTest {
 
     /** A follower that has not answered for less is gone. */

@@ -35,6 +35,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Scenarios in which other engines have lost or made up entries, each brought about on purpose. One more is
  * {@link ReplicaGroupTest}'s: nothing is acknowledged that one of three holds.
  */
+@Tag("slow")
 class ReplicaSafetyTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

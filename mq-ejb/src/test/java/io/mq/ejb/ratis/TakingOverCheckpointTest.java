@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What may happen between the moment when a follower has a leader's checkpoint and the one when the engine hears of it. */
+@Tag("slow")
 class TakingOverCheckpointTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
