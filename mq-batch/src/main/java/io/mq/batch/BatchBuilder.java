@@ -6,18 +6,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Gathers records for a batch. Used again after each {@link #build}, without giving its memory back.
+ * Collects records and builds a batch from them. A builder can be reused after each {@link #build}, and keeps its
+ * buffer.
  *
  * <p>Not thread-safe.
  */
 public final class BatchBuilder {
 
-    /** Space for the first few records. */
     private static final int INITIAL_BYTES = 4 << 10;
 
     private final Compression compression;
 
-    /** Holds room for the header, then the region; the limit is its capacity. */
+    /** Space for the batch header, followed by the encoded records. The buffer's limit is always its capacity. */
     private ByteBuffer buffer = allocate(INITIAL_BYTES);
 
     private int count;
@@ -32,21 +32,22 @@ public final class BatchBuilder {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** What a record adds to a batch, before compression. */
+    /** Returns the number of bytes that the record adds to a batch, before compression. */
     public static int sizeOf(Record record) {
         int size = RecordCodec.sizeOf(record);
         return Math.addExact(1 + Varint.sizeOf(size), size);
     }
 
-    /** The same for a record that is encoded. */
+    /** Returns the number of bytes that an already encoded record adds to a batch, before compression. */
     public static int sizeOf(ByteBuffer encoded) {
         return 1 + Varint.sizeOf(encoded.remaining()) + encoded.remaining();
     }
 
     /**
-     * Copies a run of a stored batch's records, without decoding them, into a batch with their offsets and time.
+     * Copies consecutive records of a stored batch into a new batch, without decoding them. The records keep their
+     * offsets and their append time.
      *
-     * @param first the number of the run's first record in {@code whole}
+     * @param first the index in {@code whole} of the first record to copy
      */
     public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> run, Compression compression) {
         int regionSize = run.stream().mapToInt(BatchBuilder::sizeOf).sum();
@@ -66,7 +67,7 @@ public final class BatchBuilder {
         return part;
     }
 
-    /** Adds a record, whose content is copied. */
+    /** Adds a record. Its content is copied, so the caller may reuse the record's buffers. */
     public void add(Record record) {
         int size = RecordCodec.sizeOf(record);
         ensureRoom(1 + Varint.sizeOf(size) + size);
@@ -75,7 +76,7 @@ public final class BatchBuilder {
         hasTtl |= record.hasTtl();
     }
 
-    /** Writes a record as an element of {@code mq.Records}. */
+    /** Writes a record as one element of the protobuf message {@code mq.Records}. */
     static void encode(Record record, int size, ByteBuffer target) {
         target.put((byte) RecordsRegion.RECORD_TAG);
         Varint.put(target, size);
@@ -96,12 +97,12 @@ public final class BatchBuilder {
         return count;
     }
 
-    /** The size that the batch would have without compression. */
+    /** Returns the size that the batch would have without compression, including its header. */
     public int sizeInBytes() {
         return buffer.position();
     }
 
-    /** Makes a batch of what was added, at least one record, and starts anew. */
+    /** Builds a batch from the added records and resets the builder. At least one record must have been added. */
     public RecordBatch build() {
         int regionSize = buffer.position() - RecordBatch.HEADER_BYTES;
         byte[] bytes = compression == Compression.NONE
@@ -113,7 +114,10 @@ public final class BatchBuilder {
         return batch;
     }
 
-    /** Both the source, up to its position, and the result have room for the header before the region. */
+    /**
+     * Compresses the records in {@code source}, which end at its position. Both the source and the returned array start
+     * with space for the batch header.
+     */
     private static byte[] compress(ByteBuffer source, Compression compression) {
         int regionSize = source.position() - RecordBatch.HEADER_BYTES;
         byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(regionSize)];

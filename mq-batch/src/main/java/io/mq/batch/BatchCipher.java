@@ -3,26 +3,28 @@ package io.mq.batch;
 import java.security.GeneralSecurityException;
 
 /**
- * Encrypts and authenticates with one key.
+ * Authenticated encryption of byte ranges with a single key.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public interface BatchCipher {
 
-    /** By how much what is sealed is larger than what was there before. */
+    /** The number of bytes by which a ciphertext is longer than its plaintext. */
     int OVERHEAD_BYTES = 40;
 
     /**
-     * Seals a piece of an array into another array, {@link #OVERHEAD_BYTES} larger.
+     * Encrypts a range of {@code source} into {@code target}, which must be a different array. The output is
+     * {@link #OVERHEAD_BYTES} longer than the input.
      *
-     * @param context has to be the same when it is opened; is not in the result
+     * @param context the additional authenticated data. It is not stored in the output, and decryption needs the same
+     *     bytes.
      */
     void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at);
 
     /**
-     * Opens what {@link #seal} has made into another array.
+     * Decrypts the output of {@link #seal} into {@code target}, which must be a different array.
      *
-     * @throws GeneralSecurityException where it was made with another key or context, or was changed since
+     * @throws GeneralSecurityException if the key or the context is wrong, or the ciphertext was modified
      */
     void open(byte[] context, byte[] source, int from, int length, byte[] target, int at)
             throws GeneralSecurityException;

@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Reads an {@code mq.RecordBatch} as any protobuf encoder may have written it and brings it into the one layout of
- * {@link RecordBatch}. The records region goes from the stream straight to its place in the batch.
+ * Parses any valid protobuf encoding of {@code mq.RecordBatch} into the fixed layout of {@link RecordBatch}. The
+ * records are read from the stream directly into the batch's array.
  *
- * <p>Source: protobuf.dev, "Encoding". Fields may come in any order; of one that comes twice, the last counts; unknown
- * ones are passed over.
+ * <p>As protobuf requires, fields may come in any order, the last occurrence of a field wins, and unknown fields are
+ * skipped. Source: protobuf.dev, "Encoding".
  */
 public final class BatchParser {
 
@@ -29,7 +29,10 @@ public final class BatchParser {
 
     private final ProtoInput in;
 
-    /** The numbers, by field; what the server stamps is among them and not kept. */
+    /**
+     * The values of the numeric fields, indexed by field number. Fields that the server sets are not copied to the
+     * batch.
+     */
     private final long[] numbers = new long[FIELDS];
 
     private byte[] bytes = new byte[RecordBatch.HEADER_BYTES];
@@ -39,9 +42,10 @@ public final class BatchParser {
     }
 
     /**
-     * @param in the message, which is read to its end
-     * @throws InvalidBatchException where the bytes are no such message
-     * @throws EOFException where the stream ends before the message
+     * Parses one batch, and consumes the whole protobuf message.
+     *
+     * @throws InvalidBatchException if the bytes are not a valid protobuf message
+     * @throws EOFException if the stream ends before the message does
      */
     public static RecordBatch parse(ProtoInput in) throws IOException {
         return new BatchParser(in).parse();

@@ -7,15 +7,17 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 
 /**
- * How a batch's records region is compressed, as a whole: LZ4 as one block (lz4 Block Format Description), ZSTD as one
- * frame (RFC 8878). The number is what the batch's attributes hold and never changes.
+ * The codec that compresses all records of a batch together. {@code LZ4} produces one block (see the LZ4 Block Format
+ * Description), and {@code ZSTD} produces one frame (RFC 8878).
+ *
+ * <p>A codec's {@link #number} is stored in the batch's attributes, so it must never change.
  */
 public enum Compression {
     NONE(0),
     LZ4(1),
     ZSTD(2);
 
-    /** The library's own default: as fast as LZ4's better levels, and a good deal smaller. */
+    /** The library's default level. It is as fast as the higher LZ4 levels, and its output is much smaller. */
     private static final int ZSTD_LEVEL = 3;
 
     private final int number;
@@ -28,7 +30,11 @@ public enum Compression {
         return number;
     }
 
-    /** @throws InvalidBatchException where there is no such codec */
+    /**
+     * Returns the codec with this number.
+     *
+     * @throws InvalidBatchException if no codec has the number
+     */
     static Compression of(int number) {
         return switch (number) {
             case 0 -> NONE;
@@ -41,7 +47,7 @@ public enum Compression {
         };
     }
 
-    /** The most that a region of this size may take when it is compressed; not for NONE. */
+    /** Returns the worst-case compressed size for an input of this size. Not supported by {@link #NONE}. */
     int sizeMax(int uncompressedSize) {
         return switch (this) {
             case NONE -> throw new IllegalStateException("NONE does not compress");
@@ -51,9 +57,9 @@ public enum Compression {
     }
 
     /**
-     * Compresses into another array; not for NONE.
+     * Compresses a range of {@code source} into a different array. Not supported by {@link #NONE}.
      *
-     * @return how many bytes were written
+     * @return the number of bytes written
      */
     int compress(byte[] source, int from, int length, byte[] target, int at) {
         return switch (this) {
@@ -66,11 +72,12 @@ public enum Compression {
     }
 
     /**
-     * Restores a region. Never writes more than {@code uncompressedSize} bytes, whatever the source says of itself.
+     * Decompresses the records of a batch. Never writes more than {@code uncompressedSize} bytes, whatever size the
+     * compressed data claims.
      *
-     * @param source on the heap
-     * @param uncompressedSize what the batch declares; the caller has bounded it
-     * @throws InvalidBatchException where the bytes are damaged, or give more or fewer
+     * @param source a heap buffer
+     * @param uncompressedSize the size that the batch header declares, which the caller has checked against a limit
+     * @throws InvalidBatchException if the data is corrupt or decompresses to a different size
      */
     ByteBuffer decompress(ByteBuffer source, int uncompressedSize) {
         if (this == NONE) {
@@ -81,7 +88,10 @@ public enum Compression {
         return ByteBuffer.wrap(target);
     }
 
-    /** The same into the beginning of an array, whose other bytes stay as they are; not for NONE. */
+    /**
+     * Decompresses into the start of {@code target}, and leaves the rest of the array unchanged. Not supported by
+     * {@link #NONE}.
+     */
     void decompress(ByteBuffer source, byte[] target, int uncompressedSize) {
         byte[] bytes = source.array();
         int from = source.arrayOffset() + source.position();
@@ -104,10 +114,11 @@ public enum Compression {
     }
 
     /**
-     * Refuses several ZSTD frames one behind the other: the library restores them all, those of other languages the
-     * first one. LZ4's blocks have no end of their own, so there it is one in any case.
+     * Rejects data that consists of several concatenated ZSTD frames. The Java library decompresses all frames, but
+     * libraries for other languages decompress only the first. LZ4 needs no check, because its blocks have no end
+     * marker and cannot be concatenated.
      *
-     * @param source that could be restored
+     * @param source data that has already been decompressed successfully
      */
     void requireOne(ByteBuffer source) {
         if (this != ZSTD) {
@@ -121,7 +132,7 @@ public enum Compression {
         }
     }
 
-    /** Loads the native library when it is first needed, which on a server with uncompressed batches is never. */
+    /** Loads the native LZ4 library on first use, so a server that sees no LZ4 batches never loads it. */
     private static final class Lz4 {
         static final LZ4Factory FACTORY = LZ4Factory.fastestInstance();
     }

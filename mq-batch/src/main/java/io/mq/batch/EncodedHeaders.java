@@ -10,14 +10,17 @@ import java.util.RandomAccess;
 import java.util.function.Predicate;
 
 /**
- * The headers of a record that has very many, left in its bytes. Each takes 20 bytes of heap, instead of at least 120 as
- * objects, and is decoded whenever it is asked for.
+ * A list of headers that stay encoded in their record's bytes, used for records with very many headers. A header is
+ * decoded on each access. It takes 20 bytes of heap, compared with at least 120 bytes as objects.
  *
- * <p>Immutable, as long as the record's bytes are.
+ * <p>Immutable, provided that the record's bytes do not change.
  */
 public final class EncodedHeaders extends AbstractList<Header> implements RandomAccess {
 
-    /** The columns of a header's row in the index. {@code ENTRY} is the position of the map entry's length. */
+    /**
+     * The index has one row per header, with these columns. {@code ENTRY} is the position of the length prefix of the
+     * header's map entry.
+     */
     static final int ENTRY = 0;
 
     static final int NAME = 1;
@@ -45,14 +48,14 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
         return new Header(text(index[row + NAME], index[row + NAME_LENGTH]), value(row));
     }
 
-    /** The stored bytes of a header: an entry of a protobuf map, without its tag and length. */
+    /** Returns the encoded header at this index: a protobuf map entry without its tag and length. */
     public ByteBuffer entry(int number) {
         ByteBuffer in = withLength(number);
         int length = RecordCodec.length(in);
         return in.slice(in.position(), length);
     }
 
-    /** The same headers in bytes of their own, which do not keep the record's batch on the heap. */
+    /** Returns a copy with its own buffer, so that the headers do not keep the record's whole batch on the heap. */
     public EncodedHeaders copy() {
         int size = 0;
         for (int number = 0; number < size(); number++) {
@@ -78,7 +81,7 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
         return in.slice(start, end - start);
     }
 
-    /** Null where no header has this name. */
+    /** Returns the value of the last header with this name, or null if there is none. */
     String lastValue(String name) {
         byte[] wanted = name.getBytes(StandardCharsets.UTF_8);
         for (int row = index.length - COLUMNS; row >= 0; row -= COLUMNS) {
@@ -89,7 +92,7 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
         return null;
     }
 
-    /** Of all names and values. */
+    /** Returns the total size of all header names and values, in UTF-8 bytes. */
     int textBytes() {
         int size = 0;
         for (int row = 0; row < index.length; row += COLUMNS) {
@@ -110,7 +113,7 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
         return new EncodedHeaders(bytes, Arrays.copyOf(kept, end));
     }
 
-    /** A view of these headers and then the others. */
+    /** Returns a view of these headers followed by {@code more}. */
     List<Header> followedBy(List<Header> more) {
         int own = size();
         return new AbstractList<>() {

@@ -6,29 +6,37 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * The records of a decompressed region, as a list that has no object for each: a batch may have four million. Its index
- * has every record, or every second, fourth and so on where they are small.
+ * A list view of the encoded records in a decompressed batch. It keeps no object per record, because a batch may have
+ * four million records. An index holds the position of every record or, if the records are small, of every second,
+ * fourth and so on.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAccess {
 
-    /** On average, at least. The index takes a sixteenth of the region at most, and a lookup skips fewer than 32 records. */
+    /**
+     * The minimum average number of record bytes per index entry. With this value, the index is at most a sixteenth of
+     * the size of the records, and a lookup skips fewer than 32 records.
+     */
     private static final int BYTES_PER_INDEX_ENTRY = 64;
 
     private final ByteBuffer region;
     private final int count;
 
-    /** The index has each record whose number is a multiple of two to this power. */
+    /** The index contains every record whose number is a multiple of {@code 1 << shift}. */
     private final int shift;
 
     private final int[] positions;
 
-    /** @throws InvalidBatchException where the region is not that of so many records */
+    /**
+     * Indexes the records in {@code region}.
+     *
+     * @throws InvalidBatchException if the region does not contain exactly {@code count} records
+     */
     EncodedRecords(ByteBuffer region, int count) {
         this.region = region;
         this.count = count;
-        // The count is the producer's claim until the region has been read.
+        // The count comes from the producer and is not verified yet, so limit it before sizing the index.
         int possible = Math.max(0, Math.min(count, region.remaining() / RecordsRegion.RECORD_BYTES_MIN));
         this.shift = Integer.SIZE
                 - Integer.numberOfLeadingZeros(possible / (region.remaining() / BYTES_PER_INDEX_ENTRY + 1));
@@ -48,7 +56,7 @@ final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAcc
         return number & ((1 << shift) - 1);
     }
 
-    /** Moves past a record and returns its length. */
+    /** Advances the buffer past one record, and returns the record's length. */
     private static int skip(ByteBuffer in) {
         RecordsRegion.requireTag(in);
         int length = RecordCodec.length(in);

@@ -1,6 +1,6 @@
 package io.mq.batch;
 
-/** Bytes that are not what they claim to be. The text says what was expected and what was found. */
+/** Thrown when a batch or a record is malformed. The message gives the expected and the actual value. */
 public final class InvalidBatchException extends RuntimeException {
 
     public InvalidBatchException(String message) {

@@ -7,10 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Chooses the partition of a message that does not name one. Equal keys share a partition, the same that Kafka's default
- * partitioner would choose, so that producers can move over; messages without a key take turns.
+ * Chooses the partition for a message that does not specify one. A message with a key goes to the partition that
+ * Kafka's default partitioner would choose, so that producers can migrate from Kafka. Messages without a key are
+ * distributed round-robin.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Partitioner {
 
@@ -24,14 +25,12 @@ public final class Partitioner {
         return (number & Integer.MAX_VALUE) % partitions;
     }
 
-    /** The shard whose leader knows the members of the consumer group of this name. */
+    /** Returns the shard whose leader is the coordinator of the named consumer group. */
     public static int homeOf(String name, int shards) {
         return (murmur2(StandardCharsets.UTF_8.encode(name)) & Integer.MAX_VALUE) % shards;
     }
 
-    /**
-     * MurmurHash2, 32 bits, with Kafka's seed. Source: Austin Appleby, smhasher, MurmurHash2.cpp.
-     */
+    /** Computes the 32-bit MurmurHash2 with Kafka's seed. Source: Austin Appleby, smhasher, MurmurHash2.cpp. */
     static int murmur2(ByteBuffer key) {
         int m = 0x5bd1e995;
         ByteBuffer data = key.slice().order(ByteOrder.LITTLE_ENDIAN);

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads protobuf fields from a stream. Large fields go from the stream straight to their place, and what follows the message
- * stays in the stream.
+ * Reads the fields of one protobuf message from a stream. Large fields are read directly into the caller's array, and
+ * no bytes after the message are consumed.
  *
  * <p>Not thread-safe.
  */
 public final class ProtoInput {
 
-    /** Wire types. */
+    /** The protobuf wire types. */
     public static final int VARINT = 0;
 
     public static final int FIXED64 = 1;
@@ -23,7 +23,11 @@ public final class ProtoInput {
     private final ReadAhead stream;
     private int remaining;
 
-    /** @param length bytes of the message, which begins at the stream's position */
+    /**
+     * Creates a reader for the message that starts at the stream's current position.
+     *
+     * @param length the size of the message in bytes
+     */
     public ProtoInput(InputStream stream, int length) {
         this(new ReadAhead(stream, length), length);
     }
@@ -37,7 +41,7 @@ public final class ProtoInput {
         return remaining > 0;
     }
 
-    /** A tag, or another number of at most 32 bits; higher bits are dropped, as protobuf wants it. */
+    /** Reads a tag or another varint of at most 32 bits. Higher bits are discarded, as protobuf specifies. */
     public int varint() throws IOException {
         return (int) varint64();
     }
@@ -66,7 +70,7 @@ public final class ProtoInput {
         remaining -= bytes;
     }
 
-    /** The length before a length-delimited field's content, all of which is there. */
+    /** Reads the length prefix of a length-delimited field, and checks that the field fits within the message. */
     public int length() throws IOException {
         int length = varint();
         if (length < 0 || length > remaining) {
@@ -75,20 +79,23 @@ public final class ProtoInput {
         return length;
     }
 
-    /** Reads exactly so many bytes. */
+    /** Reads exactly {@code bytes} bytes into {@code target}. */
     public void read(byte[] target, int at, int bytes) throws IOException {
         take(bytes);
         stream.read(target, at, bytes);
     }
 
-    /** The message whose length comes next; to be read to its end before this one is read on. */
+    /**
+     * Returns a reader for the nested message whose length prefix comes next. The caller must read the nested message
+     * to its end before using this reader again.
+     */
     public ProtoInput message() throws IOException {
         int bytes = length();
         take(bytes);
         return new ProtoInput(stream, bytes);
     }
 
-    /** Passes over a field whose tag has been read. */
+    /** Skips the value of the field whose tag was just read. */
     public void skip(int tag) throws IOException {
         switch (tag & 7) {
             case VARINT -> varint64();

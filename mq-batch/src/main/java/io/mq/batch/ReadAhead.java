@@ -5,25 +5,27 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * One message in a stream, of which a little is read ahead: a socket's buffers take as long for one byte as for a hundred.
- * Whoever reads sees to it that they stay within the message.
+ * A small read buffer for one message in a stream. Reading one byte from the socket's buffers costs as much as reading
+ * a hundred. The caller must not read past the end of the message.
  *
  * <p>Not thread-safe.
  */
 final class ReadAhead {
 
-    /** All of a request with one small message, and all that comes before the records of a large one. */
+    /**
+     * Large enough for a whole request with one small message, or for the fields before the records in a large request.
+     */
     private static final int BYTES_MAX = 256;
 
     private final InputStream stream;
     private final byte[] ahead;
 
-    /** What is read ahead and not taken yet lies between these. */
+    /** The buffered bytes that have not been consumed lie between {@code position} and {@code limit}. */
     private int position;
 
     private int limit;
 
-    /** How much of the message is still in the stream. */
+    /** The number of bytes of the message that are still in the stream. */
     private int unread;
 
     ReadAhead(InputStream stream, int length) {
@@ -60,7 +62,7 @@ final class ReadAhead {
         unread -= rest;
     }
 
-    /** @return how many of these bytes were read ahead */
+    /** Consumes up to {@code bytes} bytes from the buffer, and returns how many it consumed. */
     private int take(int bytes) {
         int taken = Math.min(bytes, limit - position);
         position += taken;

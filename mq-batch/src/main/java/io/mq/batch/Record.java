@@ -9,45 +9,49 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One message as a producer gave it.
+ * The content of one message, as the producer sent it.
  *
- * @param key chooses the partition and keeps order among equals; empty is another key than none
- * @param headers in the order in which the producer gave them
+ * @param key selects the partition; messages with equal keys stay in order. An empty key differs from no key.
+ * @param payload the message body
+ * @param headers the headers, in the order in which the producer added them
  */
 public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
 
-    /** The objects of one decoded header, here and in an answer. */
+    /** The estimated heap size of the objects for one decoded header, in this record and in a response together. */
     private static final int HEADER_HEAP_BYTES = 128;
 
-    /** The bounds on the number of messages cover so many headers each. */
+    /** The number of headers per message that the limits on message counts already allow for. */
     private static final int HEADERS_USUAL = 16;
 
-    /** The header that holds a message's own time to live, in milliseconds. */
+    /** The name of the header that holds a message's time to live, in milliseconds. */
     public static final String TTL_HEADER = "mq.ttl";
 
     public record Header(String name, String value) {}
 
-    /** What the size limit of a message counts: key, payload and headers. */
+    /** Returns the total size of the key, payload and headers. The message size limit applies to this value. */
     public int sizeInBytes() {
         return key.map(ByteBuffer::remaining).orElse(0) + payload.remaining() + headerBytes();
     }
 
-    /** Names and values of all headers, in UTF-8. */
+    /** Returns the total size of all header names and values, in UTF-8 bytes. */
     public int headerBytes() {
         return headers instanceof EncodedHeaders encoded ? encoded.textBytes() : RecordCodec.headersSize(headers);
     }
 
-    /** What an unusual number of headers takes of the heap beyond their text; 0 for most records. */
+    /**
+     * Returns the estimated heap overhead of all headers after the 16th, excluding their text. This is 0 for most
+     * records.
+     */
     public int headerOverheadBytes() {
         return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;
     }
 
-    /** Its size and its {@linkplain #headerOverheadBytes overhead}. */
+    /** Returns the record's size plus its {@linkplain #headerOverheadBytes header overhead}. */
     public int heapBytes() {
         return sizeInBytes() + headerOverheadBytes();
     }
 
-    /** The value of the last header of this name, or null. */
+    /** Returns the value of the last header with this name, or null if there is none. */
     public String lastHeaderValue(String name) {
         if (headers instanceof EncodedHeaders encoded) {
             return encoded.lastValue(name);
@@ -70,7 +74,9 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
         return false;
     }
 
-    /** This record with more headers, in the place of those that have their names. */
+    /**
+     * Returns a copy of this record with the given headers added. They replace existing headers with the same names.
+     */
     public Record with(List<Header> more) {
         Set<String> names = more.stream().map(Header::name).collect(Collectors.toSet());
         List<Header> kept = without(header -> names.contains(header.name())).headers();
@@ -82,7 +88,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
                         : Stream.concat(kept.stream(), more.stream()).toList());
     }
 
-    /** This record without some of its headers. */
+    /** Returns a copy of this record without the headers that match the predicate. */
     public Record without(Predicate<Header> isRemoved) {
         return new Record(
                 key,

@@ -7,48 +7,47 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A run of records that is produced, journaled, stored and delivered as one piece. Its bytes are the protobuf message
- * {@code mq.RecordBatch}, framed as element of a {@code repeated RecordBatch batches = 1} field: a stretch of a segment
- * file is, as it stands, the body of an answer that lists batches.
+ * A sequence of records that is produced, journaled, stored and delivered as a unit. A batch is encoded as the protobuf
+ * message {@code mq.RecordBatch}, framed as an element of a {@code repeated RecordBatch batches = 1} field. A range of
+ * a segment file can therefore be sent unchanged as the body of a response that lists batches.
  *
- * <p>All header fields have a fixed width, so the server stamps its own (offset, time, epoch) in place. Two checksums
- * divide the work: the producer's covers what it wrote and is carried unchanged to the consumer; the server's covers
- * the header, the producer's checksum included.
+ * <p>All header fields have a fixed width, so the server can <em>stamp</em> its own fields (offset, time and epoch) by
+ * overwriting them in place. There are two checksums. The producer's checksum covers the records and reaches the
+ * consumer unchanged. The server's checksum covers the header, including the producer's checksum.
  *
  * <table>
- * <caption>Layout, numbers little-endian</caption>
- * <tr><th>at</th><th>bytes</th><th>content</th></tr>
- * <tr><td>0</td><td>0A + 4</td><td>frame: tag of field 1, then the length of all that follows, padded to 4 bytes</td></tr>
- * <tr><td>5</td><td>0D + 4</td><td>1 header_crc: CRC32C of bytes 10 to 82; stamped</td></tr>
+ * <caption>Layout; numbers are little-endian</caption>
+ * <tr><th>position</th><th>tag + bytes</th><th>content</th></tr>
+ * <tr><td>0</td><td>0A + 4</td><td>frame: the length of the rest of the batch, padded to 4 bytes</td></tr>
+ * <tr><td>5</td><td>0D + 4</td><td>1 header_crc: CRC32C of bytes 10 to 81; stamped</td></tr>
  * <tr><td>10</td><td>15 + 4</td><td>2 magic: 'M' 'Q' 'B' and the format version, 1</td></tr>
- * <tr><td>15</td><td>19 + 8</td><td>3 base_offset: of the first record; stamped</td></tr>
+ * <tr><td>15</td><td>19 + 8</td><td>3 base_offset: the offset of the first record; stamped</td></tr>
  * <tr><td>24</td><td>21 + 8</td><td>4 append_time: milliseconds since 1970; stamped</td></tr>
- * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch; stamped. Until then, a producer may put {@link #NO_TTL}
- *     here</td></tr>
- * <tr><td>38</td><td>35 + 4</td><td>6 count: records, at least 1</td></tr>
- * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 the codec, bit 3 whether it is a {@link SealedBatch}, the rest
- *     0</td></tr>
- * <tr><td>48</td><td>45 + 4</td><td>8 uncompressed_size: of the records region</td></tr>
- * <tr><td>53</td><td>49 + 8</td><td>9 producer_id: 0 for none</td></tr>
+ * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: stamped. A producer may send {@link #NO_TTL} here</td></tr>
+ * <tr><td>38</td><td>35 + 4</td><td>6 count: the number of records, at least 1</td></tr>
+ * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks a {@link SealedBatch}, and the
+ * other bits are 0</td></tr>
+ * <tr><td>48</td><td>45 + 4</td><td>8 uncompressed_size: the size of the records region before compression</td></tr>
+ * <tr><td>53</td><td>49 + 8</td><td>9 producer_id: 0 if the producer is not idempotent</td></tr>
  * <tr><td>62</td><td>55 + 4</td><td>10 producer_epoch</td></tr>
  * <tr><td>67</td><td>5D + 4</td><td>11 base_sequence</td></tr>
  * <tr><td>72</td><td>65 + 4</td><td>12 records_crc: CRC32C of count, attributes, uncompressed_size (4 bytes each) and
- *     the records region</td></tr>
- * <tr><td>77</td><td>7A + 4</td><td>15 records: length padded to 4 bytes, then the region: {@code mq.Records},
- *     compressed as a whole where a codec is set</td></tr>
+ * the records region</td></tr>
+ * <tr><td>77</td><td>7A + 4</td><td>15 records: a length padded to 4 bytes, then the records region. The region is an
+ * {@code mq.Records}, compressed as a whole if a codec is set</td></tr>
  * </table>
  *
- * <p>Recovery rule: a batch is whole when its length fits what is there, both checksums match, and its base offset is
- * the one expected at its place.
+ * <p>Recovery rule: a batch is intact if its length fits the available bytes, both checksums match, and its base offset
+ * is the one expected at its position in the log.
  *
- * <p>Not thread-safe while it is stamped; afterwards nothing changes it.
+ * <p>Stamping is not thread-safe. A batch does not change after it has been stamped.
  */
 public final class RecordBatch {
 
-    /** Bytes before the records region, the frame included. */
+    /** The size of the header, which is everything before the records, including the frame's tag and length. */
     public static final int HEADER_BYTES = 82;
 
-    /** The largest batch that the padded lengths can frame. */
+    /** The maximum size of a batch, limited by the 4-byte length fields in its header. */
     public static final int BYTES_MAX = Varint.PADDED_LENGTH_MAX;
 
     private static final int FRAME_BYTES = 1 + Varint.PADDED_LENGTH_BYTES;
@@ -70,15 +69,15 @@ public final class RecordBatch {
     static final int RECORDS_LENGTH_AT = 78;
 
     /**
-     * In {@code leader_epoch} of a batch that is not stamped yet: none of its records has a time to live. Every release overwrites
-     * the field, so the declaration changes no stored or delivered byte.
+     * A producer puts this value in {@code leader_epoch} to declare that no record in the batch has a time to live.
+     * Every server version overwrites the field, so the declaration is never stored or delivered.
      */
     static final int NO_TTL = 'N' | 'T' << 8 | 'T' << 16 | 'L' << 24;
 
-    /** Set in the attributes of a {@link SealedBatch}. */
+    /** The attribute bit that marks an encrypted batch; see {@link SealedBatch}. */
     static final int SEALED = 1 << 3;
 
-    /** What every header holds before a value is put in: the tags. */
+    /** An empty header that contains only the protobuf tags. */
     private static final byte[] TEMPLATE = template();
 
     private final ByteBuffer bytes;
@@ -87,12 +86,15 @@ public final class RecordBatch {
         this.bytes = bytes;
     }
 
-    /** Views the batch that fills {@code bytes} from position to limit; call {@link #damage()} before trusting it. */
+    /**
+     * Wraps the bytes between the buffer's position and limit, without copying or validating them. Call
+     * {@link #damage()} to validate the batch.
+     */
     public static RecordBatch wrap(ByteBuffer bytes) {
         return new RecordBatch(bytes.slice().order(ByteOrder.LITTLE_ENDIAN));
     }
 
-    /** Makes a batch of these records, uncompressed, not yet stamped. */
+    /** Creates an uncompressed batch of these records. Its offset and append time are not set yet. */
     public static RecordBatch of(List<Record> records) {
         int regionSize = 0;
         boolean hasTtl = false;
@@ -109,7 +111,10 @@ public final class RecordBatch {
                 .declaringNoTtl(!hasTtl);
     }
 
-    /** Puts a header before a records region; {@code bytes} has the region after room for the header. */
+    /**
+     * Creates a batch by writing a header into {@code bytes}. The array must contain {@link #HEADER_BYTES} of free
+     * space, followed by the encoded records.
+     */
     static RecordBatch around(byte[] bytes, int count, Compression compression, int uncompressedSize) {
         RecordBatch batch = around(bytes);
         batch.bytes.putInt(COUNT_AT, count);
@@ -127,13 +132,16 @@ public final class RecordBatch {
         return new RecordBatch(buffer);
     }
 
-    /** Says in the header of a batch how large it is: as large as the buffer. */
+    /** Sets both length fields in the header for a batch that fills the buffer up to its limit. */
     static void putLengths(ByteBuffer batch) {
         Varint.putPaddedLength(batch, 1, batch.limit() - FRAME_BYTES);
         Varint.putPaddedLength(batch, RECORDS_LENGTH_AT, batch.limit() - HEADER_BYTES);
     }
 
-    /** The batch of a producer whose fields came in some other encoding; {@link #requireSound} checks it. */
+    /**
+     * Creates a batch from the fields that {@link BatchParser} read from a producer. The caller validates the batch
+     * with {@link #requireSound}.
+     */
     static RecordBatch received(
             byte[] bytes,
             int magic,
@@ -158,9 +166,9 @@ public final class RecordBatch {
     }
 
     /**
-     * The size of the batch that starts at {@code at}, from its frame alone.
+     * Returns the size of the batch that starts at {@code at}, reading only the tag and length in its first five bytes.
      *
-     * @return the size, or -1 where no frame starts there or fewer bytes than a frame are left
+     * @return the size, or -1 if those bytes are missing or cannot be the start of a batch
      */
     public static int frameSize(ByteBuffer source, int at) {
         if (source.limit() - at < FRAME_BYTES || source.get(at) != 0x0A) {
@@ -170,7 +178,10 @@ public final class RecordBatch {
         return length < HEADER_BYTES - FRAME_BYTES ? -1 : FRAME_BYTES + length;
     }
 
-    /** The size of a batch by each of the two lengths in its header, smaller first. They differ only in a damaged header. */
+    /**
+     * Returns the batch size according to each of the two length fields in the header, smaller size first. The sizes
+     * differ only if the header is corrupt.
+     */
     public static int[] statedSizes(ByteBuffer header) {
         int byFrame = frameSize(header, 0);
         int byRegion = HEADER_BYTES + Varint.getPaddedLength(header, RECORDS_LENGTH_AT);
@@ -185,7 +196,7 @@ public final class RecordBatch {
         return bytes.getLong(BASE_OFFSET_AT);
     }
 
-    /** The offset after the last record. */
+    /** Returns the offset after the last record. */
     public long nextOffset() {
         return baseOffset() + count();
     }
@@ -194,7 +205,10 @@ public final class RecordBatch {
         return bytes.getLong(APPEND_TIME_AT);
     }
 
-    /** Whether its records are to be {@linkplain SealedBatch#open opened} before anybody reads them. */
+    /**
+     * Returns whether the records are encrypted, and must be {@linkplain SealedBatch#open decrypted} before they are
+     * read.
+     */
     public boolean isSealed() {
         return (bytes.getInt(ATTRIBUTES_AT) & SEALED) != 0;
     }
@@ -203,12 +217,12 @@ public final class RecordBatch {
         return Compression.of(bytes.getInt(ATTRIBUTES_AT));
     }
 
-    /** Bytes of the records region before compression, as the producer says. */
+    /** Returns the size of the records before compression, as declared by the producer. */
     public int uncompressedSize() {
         return bytes.getInt(UNCOMPRESSED_SIZE_AT);
     }
 
-    /** 0 for a producer that does not ask for its retries to be recognised. */
+    /** Returns the producer id, or 0 if the producer is not idempotent. */
     public long producerId() {
         return bytes.getLong(PRODUCER_ID_AT);
     }
@@ -217,7 +231,10 @@ public final class RecordBatch {
         return bytes.getInt(PRODUCER_EPOCH_AT);
     }
 
-    /** The number of the first record among all that its producer has sent to the partition. */
+    /**
+     * Returns the sequence number of the first record: the number of records that the producer had sent to the
+     * partition before this batch.
+     */
     public int baseSequence() {
         return bytes.getInt(BASE_SEQUENCE_AT);
     }
@@ -230,7 +247,10 @@ public final class RecordBatch {
         return bytes.getInt(COUNT_AT);
     }
 
-    /** Whether its producer has declared that no record has a time to live; false once it is {@linkplain #stamp stamped}. */
+    /**
+     * Returns whether the producer declared that no record has a time to live. Returns false once {@link #stamp} has
+     * overwritten the declaration.
+     */
     public boolean declaresNoTtl() {
         return leaderEpoch() == NO_TTL;
     }
@@ -240,24 +260,27 @@ public final class RecordBatch {
         return this;
     }
 
-    /** All bytes, ready to be written. */
+    /** Returns a view of the whole encoded batch, including the header. */
     public ByteBuffer bytes() {
         return bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Says whose batch it is, in which of its lives, and its place among its batches. */
+    /** Sets the idempotent producer's id and epoch, and the sequence number of the first record. */
     public void stampProducer(long producerId, int producerEpoch, int baseSequence) {
         bytes.putLong(PRODUCER_ID_AT, producerId);
         bytes.putInt(PRODUCER_EPOCH_AT, producerEpoch);
         bytes.putInt(BASE_SEQUENCE_AT, baseSequence);
     }
 
-    /** Says when the batch reached the broker. Part of the journaled command, so that replicas agree. */
+    /**
+     * Sets the time at which the broker received the batch. The time is part of the journaled command, so all replicas
+     * store the same value.
+     */
     public void stampAppendTime(long appendTimeMillis) {
         bytes.putLong(APPEND_TIME_AT, appendTimeMillis);
     }
 
-    /** Gives the batch its place in the log and seals the header. */
+    /** Sets the base offset and the leader epoch, and computes the header checksum. */
     public void stamp(long baseOffset, int leaderEpoch) {
         bytes.putLong(BASE_OFFSET_AT, baseOffset);
         bytes.putInt(LEADER_EPOCH_AT, leaderEpoch);
@@ -273,11 +296,11 @@ public final class RecordBatch {
     }
 
     /**
-     * The records, each as the bytes of one {@code mq.Record}; {@link RecordCodec#decode} reads them. The list is a view of the
-     * decompressed region, and makes a new buffer for each access.
+     * Returns the records, each as an encoded {@code mq.Record} that {@link RecordCodec#decode} can read. The list is a
+     * view of the decompressed data, and creates a new buffer object on each access.
      *
-     * @throws InvalidBatchException where the region does not hold what the header says: nobody has looked into a
-     *     compressed one before
+     * @throws InvalidBatchException if the records do not match the header. This can happen with a stored batch,
+     *     because the server does not validate compressed records by default.
      */
     public List<ByteBuffer> records() {
         if (isSealed()) {
@@ -287,18 +310,19 @@ public final class RecordBatch {
         return new EncodedRecords(compression().decompress(region(), uncompressedSize()), count());
     }
 
-    /** What lies behind the header, compressed or not. */
+    /** Returns the bytes after the header, which may be compressed. */
     private ByteBuffer region() {
         return bytes.slice(HEADER_BYTES, bytes.limit() - HEADER_BYTES);
     }
 
     /**
-     * Refuses a producer's batch, not stamped yet, whose parts do not add up. A compressed region is not looked into: that
-     * takes {@link #requireSoundRestored}.
+     * Validates a batch received from a producer, before it is stamped. Compressed records are not decompressed;
+     * {@link #requireSoundRestored} validates those.
      *
-     * @param recordBytesMax the largest encoded record of an uncompressed region
-     * @param uncompressedBytesMax the largest region that anyone is to restore from this batch
-     * @throws InvalidBatchException naming the field, what it should be and what it is
+     * @param recordBytesMax the maximum encoded size of a record in an uncompressed batch
+     * @param uncompressedBytesMax the maximum total size of the records after decompression
+     * @throws InvalidBatchException if the batch is invalid. The message gives the field, and its expected and actual
+     *     values.
      */
     public void requireSound(int recordBytesMax, int uncompressedBytesMax) {
         int magic = bytes.getInt(MAGIC_AT);
@@ -331,11 +355,12 @@ public final class RecordBatch {
     }
 
     /**
-     * Refuses a batch whose compressed region does not hold what the header says. One that is not compressed was looked
-     * into by {@link #requireSound}, which must have found this one in order: it bounds what is restored here.
+     * Decompresses the records and validates them against the header. Does nothing for an uncompressed batch. The batch
+     * must have passed {@link #requireSound}, which limits the size that is decompressed here.
      *
-     * @param recordBytesMax the largest encoded record
-     * @throws InvalidBatchException naming the field, what it should be and what it is
+     * @param recordBytesMax the maximum encoded size of a record
+     * @throws InvalidBatchException if the batch is invalid. The message gives the field, and its expected and actual
+     *     values.
      */
     public void requireSoundRestored(int recordBytesMax, RegionBuffers buffers) {
         Compression codec = compression();
@@ -349,7 +374,10 @@ public final class RecordBatch {
         RecordsRegion.requireSound(ByteBuffer.wrap(restored, 0, size), count(), recordBytesMax);
     }
 
-    /** What is wrong with the header, as far as the header alone tells; empty for a sound one. */
+    /**
+     * Validates the header without reading the records. Returns a description of the corruption, or empty if the header
+     * is intact.
+     */
     public Optional<String> headerDamage() {
         if (bytes.limit() < HEADER_BYTES) {
             return Optional.of("batch header cut short: expected " + HEADER_BYTES + " bytes, found " + bytes.limit());
@@ -361,7 +389,10 @@ public final class RecordBatch {
                 .or(this::frameDamage);
     }
 
-    /** The bytes before the header's checksum, which no checksum covers, can be told from those that it covers. */
+    /**
+     * Validates the first six bytes of the batch. No checksum covers them, but their expected values follow from the
+     * rest of the header.
+     */
     private Optional<String> frameDamage() {
         int expected = HEADER_BYTES + Varint.getPaddedLength(bytes, RECORDS_LENGTH_AT);
         int found = frameSize(bytes, 0);
@@ -374,7 +405,10 @@ public final class RecordBatch {
                 : Optional.of("batch header tag: expected %02x, found %02x".formatted(TEMPLATE[FRAME_BYTES], tag));
     }
 
-    /** What is wrong with a stamped batch: the first rule it breaks, with expected and found; empty for a sound one. */
+    /**
+     * Validates the length and both checksums of a stamped batch. Returns a description of the first failed check, with
+     * the expected and actual values, or empty if the batch is intact.
+     */
     public Optional<String> damage() {
         Optional<String> inHeader = headerDamage();
         if (inHeader.isPresent()) {

@@ -9,29 +9,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bytes of one record: the protobuf message {@code mq.Record} of {@code mq.proto}. Its field numbers are those of
- * {@code mq.PublishRequest} and {@code mq.Message}, so that an edge can put stored bytes into an answer unread.
+ * Encodes and decodes one record, which is the protobuf message {@code mq.Record} in {@code mq.proto}. Its field
+ * numbers match those of {@code mq.PublishRequest} and {@code mq.Message}, so the server can copy a stored record into
+ * a response without decoding it.
  *
  * <table>
  * <caption>mq.Record</caption>
  * <tr><th>tag</th><th>field</th><th>content</th></tr>
  * <tr><td>0x12</td><td>payload = 2</td><td>length, bytes</td></tr>
- * <tr><td>0x1A</td><td>headers = 3, repeated</td><td>length, then 0x0A name, 0x12 value: a map entry</td></tr>
+ * <tr><td>0x1A</td><td>headers = 3, repeated</td><td>length, then a map entry: 0x0A name, 0x12 value</td></tr>
  * <tr><td>0x32</td><td>key = 6, optional</td><td>length, bytes</td></tr>
  * </table>
  */
 public final class RecordCodec {
 
-    /** Of a record in a batch. A decoded header takes 20 times its smallest encoding, so the record's size is no bound. */
+    /**
+     * The maximum number of headers in a published record. The size limit alone does not bound memory use, because a
+     * decoded header can take 20 times its encoded size.
+     */
     public static final int HEADERS_MAX = 100_000;
 
-    /** Says how many headers {@link #withBoundedHeaders} has left out. */
+    /** The name of the header in which {@link #withBoundedHeaders} reports how many headers it omitted. */
     public static final String OMITTED_HEADER = "mq.headers.omitted";
 
-    /** Leaves room for the headers that the broker adds to a dead letter. */
+    /**
+     * The header limit for stored records. It is higher than {@link #HEADERS_MAX} because the broker adds headers to
+     * dead letters.
+     */
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
-    /** Up to so many headers are decoded at once, which is faster for whoever reads them twice and takes about 128 KiB. */
+    /**
+     * The maximum number of headers that {@link #decodeCompactly} decodes eagerly. Eager decoding is faster if the
+     * headers are read twice, and takes about 128 KiB at this limit.
+     */
     private static final int EAGER_HEADERS_MAX = 1024;
 
     private static final int PAYLOAD = 2 << 3 | 2;
@@ -48,7 +58,7 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** As it is encoded. */
+    /** Returns the encoded size of the record. */
     public static int sizeOf(Record record) {
         int size = fieldSize(record.payload().remaining());
         for (Header header : record.headers()) {
@@ -57,7 +67,10 @@ public final class RecordCodec {
         return size + record.key().map(k -> fieldSize(k.remaining())).orElse(0);
     }
 
-    /** Its encoded size and its {@linkplain Record#headerOverheadBytes overhead}: what counts towards a bound on memory. */
+    /**
+     * Returns the size to charge against a memory budget: the encoded size plus the
+     * {@linkplain Record#headerOverheadBytes header overhead}.
+     */
     public static int weightOf(Record record) {
         return sizeOf(record) + record.headerOverheadBytes();
     }
@@ -74,20 +87,26 @@ public final class RecordCodec {
     }
 
     /**
-     * Reads one record; unknown fields are passed over. The result shares the bytes of {@code source}.
+     * Decodes one record, and skips unknown fields. The key and payload of the result are views of {@code source}.
      *
-     * @throws InvalidBatchException where the bytes are not a record
+     * @throws InvalidBatchException if the bytes are not a valid record
      */
     public static Record decode(ByteBuffer source) {
         return decode(source, Integer.MAX_VALUE);
     }
 
-    /** As {@link #decode}, but very many headers share the bytes of {@code source} too, as {@link EncodedHeaders}. */
+    /**
+     * Like {@link #decode}, but a record with very many headers keeps them encoded in {@code source}, as
+     * {@link EncodedHeaders}.
+     */
     public static Record decodeCompactly(ByteBuffer source) {
         return decode(source, EAGER_HEADERS_MAX);
     }
 
-    /** Whether {@link #decodeCompactly} leaves the headers encoded; false where the bytes are not a record. */
+    /**
+     * Returns whether {@link #decodeCompactly} would leave the headers encoded. Returns false if the bytes are not a
+     * valid record.
+     */
     public static boolean hasManyHeaders(ByteBuffer source) {
         try {
             return source.remaining() > 2 * EAGER_HEADERS_MAX && walk(source.duplicate(), false) > EAGER_HEADERS_MAX;
@@ -140,7 +159,7 @@ public final class RecordCodec {
 
     private static void indexHeader(ByteBuffer in, int[] index, int row) {
         index[row + EncodedHeaders.ENTRY] = in.position();
-        // A missing name or value is empty, and still needs a position within the entry.
+        // A missing name or value counts as empty, but still needs a position inside the entry.
         index[row + EncodedHeaders.NAME] = in.position();
         index[row + EncodedHeaders.VALUE] = in.position();
         int end = length(in) + in.position();
@@ -158,9 +177,9 @@ public final class RecordCodec {
     }
 
     /**
-     * Reads a record's payload alone. The result shares the bytes of {@code source}.
+     * Returns the payload of an encoded record, as a view of {@code source}.
      *
-     * @throws InvalidBatchException where the bytes are not a record
+     * @throws InvalidBatchException if the bytes are not a valid record
      */
     public static ByteBuffer payload(ByteBuffer source) {
         ByteBuffer in = source.slice();
@@ -170,21 +189,21 @@ public final class RecordCodec {
                 return payload;
             }
         }
-        // Something else comes first or follows, perhaps another payload.
+        // The payload is not the only field. Decode the whole record, because a later payload field would override it.
         return decodeCompactly(source).payload();
     }
 
     /**
-     * Refuses a record that not everybody could read: one that is no protobuf message, or whose text is not UTF-8.
+     * Checks that any protobuf parser can read the record: it must be well-formed, and its headers must be valid UTF-8.
      *
-     * @param in the record, of which nothing is left afterwards
-     * @throws InvalidBatchException saying what is wrong, and with which header
+     * @param in the encoded record, which this method consumes completely
+     * @throws InvalidBatchException if the record is invalid. For invalid UTF-8, the message names the header.
      */
     public static void requireReadable(ByteBuffer in) {
         walk(in, true);
     }
 
-    /** As {@link #requireReadable}, for a record that a producer sends: also refuses too many headers. */
+    /** Like {@link #requireReadable}, but also rejects a record with more than {@link #HEADERS_MAX} headers. */
     static void requirePublishable(ByteBuffer in) {
         int headers = walk(in, true);
         if (headers > HEADERS_MAX) {
@@ -194,12 +213,12 @@ public final class RecordCodec {
     }
 
     /**
-     * Returns a stored record in a form that takes bounded memory to decode: as it is or, if it has too many headers, with
-     * the last {@link #HEADERS_MAX} of them and {@link #OMITTED_HEADER}. The last are kept because
-     * a time to live and a dead letter's headers are added at the end.
+     * Limits the memory that decoding a stored record takes. If the record has too many headers, returns a copy with
+     * only the last {@link #HEADERS_MAX} headers and an {@link #OMITTED_HEADER}. Otherwise returns the record itself.
+     * The last headers are kept because the time to live and the dead-letter headers are appended at the end.
      */
     public static ByteBuffer withBoundedHeaders(ByteBuffer source) {
-        // A header takes at least two bytes.
+        // A header takes at least two bytes, so a small record cannot exceed the limit.
         int headers =
                 source.remaining() > 2 * DECODED_HEADERS_MAX && isRecord(source) ? walk(source.duplicate(), false) : 0;
         if (headers <= DECODED_HEADERS_MAX) {
@@ -221,7 +240,7 @@ public final class RecordCodec {
         return out.flip();
     }
 
-    /** Whether {@link #decode} can read these bytes; text that is not UTF-8 does not keep it from that. */
+    /** Returns whether {@link #decode} can read these bytes. Invalid UTF-8 in a header does not prevent decoding. */
     public static boolean isRecord(ByteBuffer source) {
         try {
             walk(source.duplicate(), false);
@@ -231,7 +250,7 @@ public final class RecordCodec {
         }
     }
 
-    /** Returns the number of headers. */
+    /** Validates the structure of a record without decoding it, and returns its number of headers. */
     private static int walk(ByteBuffer in, boolean isTextChecked) {
         int end = in.limit();
         int headers = 0;
@@ -310,7 +329,7 @@ public final class RecordCodec {
         return size;
     }
 
-    /** The next length-delimited field's content; moves {@code in} past it. */
+    /** Returns the content of a length-delimited field, and advances {@code in} past it. */
     private static ByteBuffer lengthDelimited(ByteBuffer in) {
         int length = length(in);
         ByteBuffer content = in.slice(in.position(), length);
@@ -318,7 +337,7 @@ public final class RecordCodec {
         return content;
     }
 
-    /** The length before a length-delimited field's content, all of which is there. */
+    /** Reads the length prefix of a length-delimited field, and checks that the field fits within the buffer. */
     static int length(ByteBuffer in) {
         int length = Varint.get(in);
         if (length < 0 || length > in.remaining()) {
@@ -341,7 +360,7 @@ public final class RecordCodec {
             }
             default -> Integer.MAX_VALUE;
         };
-        // No field has the number 0.
+        // A tag below 8 would have field number 0, which protobuf does not allow.
         if (tag < 1 << 3 || bytes > in.remaining()) {
             throw malformed("tag %d cannot be read".formatted(tag));
         }
@@ -377,7 +396,10 @@ public final class RecordCodec {
         return StandardCharsets.UTF_8.decode(bytes).toString();
     }
 
-    /** As many bytes as {@code String.getBytes(UTF_8)} makes: an unpaired surrogate becomes one '?'. */
+    /**
+     * Returns the length of {@code text.getBytes(UTF_8)} without encoding the text. An unpaired surrogate counts as one
+     * byte, because it is encoded as '?'.
+     */
     private static int utf8Size(String text) {
         int size = 0;
         for (int i = 0; i < text.length(); i++) {

@@ -2,20 +2,25 @@ package io.mq.batch;
 
 import java.nio.ByteBuffer;
 
-/** The records of a batch as they lie one behind the other before compression: an encoded {@code mq.Records}. */
+/**
+ * Validates the uncompressed records region of a batch. The region is an encoded {@code mq.Records}: a sequence of
+ * records, each with a tag and a length prefix.
+ */
 final class RecordsRegion {
 
-    /** An empty record is its tag and its length. */
+    /** The size of an empty record, which has only a tag and a length. */
     static final int RECORD_BYTES_MIN = 2;
 
-    /** Field 1 of {@code mq.Records}. */
+    /** The protobuf tag of field 1 of {@code mq.Records}, which precedes each record. */
     static final int RECORD_TAG = 0x0A;
 
     private RecordsRegion() {}
 
     /**
-     * @throws InvalidBatchException where the region is not that of so many records of at most so many bytes, or holds one
-     *     that not everybody could read
+     * Checks that the region contains exactly {@code count} valid records, each of at most {@code recordBytesMax}
+     * bytes.
+     *
+     * @throws InvalidBatchException if a check fails
      */
     static void requireSound(ByteBuffer region, int count, int recordBytesMax) {
         int end = region.limit();

@@ -1,19 +1,25 @@
 package io.mq.batch;
 
 /**
- * Memory in which regions are restored to be looked at, a piece for each thread, used again for each region: one that
- * lives for as long as it takes to walk over it would keep the garbage collector busy.
+ * Per-thread scratch buffers into which batches are decompressed for validation. The decompressed data is needed only
+ * briefly, so allocating a buffer per batch would cause needless GC work.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class RegionBuffers {
 
-    /** What is larger is a single large message, and not worth keeping room for. */
+    /**
+     * The size of the largest buffer that is reused. A larger batch holds a single large message, which does not
+     * justify keeping the memory.
+     */
     static final int KEPT_BYTES_MAX = 1 << 20;
 
     private final ThreadLocal<byte[]> buffers = ThreadLocal.withInitial(() -> new byte[0]);
 
-    /** At least so many bytes, with anything in them, valid until this thread asks for the next ones. */
+    /**
+     * Returns a buffer of at least this size, with arbitrary content. The buffer is valid until this thread's next
+     * call.
+     */
     byte[] get(int bytes) {
         if (bytes > KEPT_BYTES_MAX) {
             return new byte[bytes];

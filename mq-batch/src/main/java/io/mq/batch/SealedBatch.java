@@ -5,33 +5,36 @@ import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 
 /**
- * A batch as it is stored where the disk is not to be trusted: its records, and the checksum that its producer gave them, can
- * be read by those alone who have the key. Its header stays readable but for that checksum, in whose place is one of what is
- * stored; so whoever stores, copies or checks batches needs no key and knows no difference.
+ * Encrypts and decrypts batches for encryption at rest. The records and the producer's checksum are encrypted. The
+ * header stays readable, and its {@code records_crc} is replaced by a checksum of the ciphertext. Code that stores,
+ * copies or verifies batches therefore needs no key, and treats an encrypted batch like any other.
  *
  * <table>
- * <caption>What is in the place of the records region</caption>
- * <tr><th>at</th><th>bytes</th><th>content</th></tr>
- * <tr><td>0</td><td>8</td><td>id of the key, little-endian</td></tr>
- * <tr><td>8</td><td></td><td>what {@link BatchCipher} makes of the producer's records_crc, 4 bytes, and the records
- *     region</td></tr>
+ * <caption>The records region of an encrypted batch</caption>
+ * <tr><th>position</th><th>bytes</th><th>content</th></tr>
+ * <tr><td>0</td><td>8</td><td>the key id, little-endian</td></tr>
+ * <tr><td>8</td><td>the rest</td><td>the producer's records_crc (4 bytes) and the original records region, encrypted by
+ * {@link BatchCipher}</td></tr>
  * </table>
  *
- * <p>Sealed with it, so that nothing of it can be changed, is where the batch belongs and what its producer said of it: the
- * topic's id, the partition, the key's id (4, 4 and 8 bytes), magic (4) and the header's bytes from count to base_sequence.
- * Offset and time are not, since they come later.
+ * <p>These values are authenticated with the records, so they cannot be changed undetected: the topic id (4 bytes), the
+ * partition (4), the key id (8), magic (4), and the header bytes from count to base_sequence. The offset and the append
+ * time are not authenticated, because they are set after encryption.
  */
 public final class SealedBatch {
 
     private static final int KEY_ID_BYTES = 8;
     private static final int CRC_BYTES = 4;
 
-    /** By how much a batch is larger when it is sealed. */
+    /** The number of bytes that encryption adds to a batch. */
     public static final int OVERHEAD_BYTES = KEY_ID_BYTES + CRC_BYTES + BatchCipher.OVERHEAD_BYTES;
 
     private static final int BOX_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
 
-    /** Where the checksum is put, so that it and the region are one piece: over the region's length. */
+    /**
+     * The position where the plaintext starts. The producer's checksum temporarily overwrites the length field here, so
+     * that the checksum and the records are contiguous.
+     */
     private static final int CONTENT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
 
     private static final int SAID_AT = RecordBatch.COUNT_AT;
@@ -40,7 +43,10 @@ public final class SealedBatch {
 
     private SealedBatch() {}
 
-    /** Makes a sealed batch of a producer's, which is on the heap, not stamped with an offset yet, and as before afterwards. */
+    /**
+     * Returns an encrypted copy of a producer's batch. The batch must be on the heap and must not have an offset yet.
+     * It is modified during the call, and is unchanged afterwards.
+     */
     public static RecordBatch seal(RecordBatch batch, int topicId, int partition, long keyId, BatchCipher cipher) {
         ByteBuffer plain = batch.bytes();
         int size = batch.sizeInBytes();
@@ -76,22 +82,25 @@ public final class SealedBatch {
         return context.array();
     }
 
-    /** With which key a sealed batch was sealed. */
+    /** Returns the id of the key with which the batch was encrypted. */
     public static long keyId(RecordBatch batch) {
         return batch.bytes().getLong(RecordBatch.HEADER_BYTES);
     }
 
-    /** The size of a batch, sealed or not, when it is opened. */
+    /** Returns the size of the batch after decryption, or its current size if it is not encrypted. */
     public static int openedSize(RecordBatch batch) {
         return batch.isSealed() ? batch.sizeInBytes() - OVERHEAD_BYTES : batch.sizeInBytes();
     }
 
     /**
-     * Makes the batch that was sealed, byte for byte, with the offsets that it has got since.
+     * Decrypts a batch into {@code target}. The result is the producer's original batch, with the offset, time and
+     * epoch that were set after encryption.
      *
-     * @param batch sealed and on the heap; stays as it is
-     * @param target on the heap, with room for {@link #openedSize} from its position on, which moves behind the batch
-     * @throws GeneralSecurityException where it was sealed with another key or for another partition, or was changed since
+     * @param batch an encrypted batch on the heap, which is not modified
+     * @param target a heap buffer with at least {@link #openedSize} bytes remaining. Its position advances past the
+     *     decrypted batch.
+     * @throws GeneralSecurityException if the batch was encrypted with another key or for another partition, or was
+     *     modified
      */
     public static RecordBatch open(RecordBatch batch, int topicId, int partition, BatchCipher cipher, ByteBuffer target)
             throws GeneralSecurityException {

@@ -2,12 +2,15 @@ package io.mq.batch;
 
 import java.nio.ByteBuffer;
 
-/** A slice of a buffer keeps the whole buffer in memory, so a small slice that lives long must be copied. */
+/** Copies small, long-lived slices of a buffer, which would otherwise keep the whole buffer in memory. */
 public final class Slices {
 
     private Slices() {}
 
-    /** The remaining bytes of a slice, copied unless its array is at most {@code wastedBytesMax} larger. */
+    /**
+     * Returns the remaining bytes of the slice. They are copied unless the backing array is at most
+     * {@code wastedBytesMax} bytes larger than the slice.
+     */
     public static ByteBuffer detach(ByteBuffer slice, int wastedBytesMax) {
         return slice.hasArray() && slice.array().length - slice.remaining() <= wastedBytesMax
                 ? slice.duplicate()

@@ -2,10 +2,13 @@ package io.mq.batch;
 
 import java.nio.ByteBuffer;
 
-/** Protobuf's base-128 numbers. Source: protobuf.dev, "Encoding", section "Base 128 Varints". */
+/** Reads and writes protobuf varints. Source: protobuf.dev, "Encoding", section "Base 128 Varints". */
 final class Varint {
 
-    /** A length of up to 2^28 - 1, in four bytes whatever its value, so that it can be written before it is known. */
+    /**
+     * The size of a padded length: a varint of up to 2^28 - 1 that always takes four bytes, so that its space can be
+     * reserved before its value is known.
+     */
     static final int PADDED_LENGTH_BYTES = 4;
 
     static final int PADDED_LENGTH_MAX = (1 << 28) - 1;
@@ -26,9 +29,9 @@ final class Varint {
     }
 
     /**
-     * Reads a number of at most 31 bits, such as a tag or a length.
+     * Reads a varint of at most 31 bits, such as a tag or a length.
      *
-     * @return the number, or -1 where the bytes end early or say more
+     * @return the value, or -1 if the varint is truncated or too large
      */
     static int get(ByteBuffer source) {
         int value = 0;
@@ -52,7 +55,7 @@ final class Varint {
         target.put(at + 3, (byte) (value >>> 21 & 0x7F));
     }
 
-    /** Reads what {@link #putPaddedLength} wrote; -1 where the four bytes are not of that form. */
+    /** Reads a length written by {@link #putPaddedLength}. Returns -1 if the four bytes are not a padded length. */
     static int getPaddedLength(ByteBuffer source, int at) {
         byte b0 = source.get(at);
         byte b1 = source.get(at + 1);

@@ -1,2 +1,4 @@
-/** Records and the batch format that is at once the producer's, the wire's, the disk's and the consumer's. */
+/**
+ * Records and the batch format. Producers, the wire protocol, the files on disk and consumers all use this one format.
+ */
 package io.mq.batch;
