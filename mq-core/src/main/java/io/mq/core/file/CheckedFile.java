@@ -15,7 +15,10 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
-/** A file that is written once and as a whole, with a CRC-32C of what is before it at its end. Of any size. */
+/**
+ * Reads and writes files that end with a CRC-32C checksum of their content. A file is written once, from start to end.
+ * The content is streamed, so it can be of any size.
+ */
 public final class CheckedFile {
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -23,19 +26,19 @@ public final class CheckedFile {
 
     private CheckedFile() {}
 
-    /** Gives what is to be in the file. */
+    /** Writes the content of a file. */
     @FunctionalInterface
     public interface Content {
         void writeTo(DataOutput out) throws IOException;
     }
 
-    /** Takes what is in the file. */
+    /** Parses the content of a file. */
     @FunctionalInterface
     public interface Reader<T> {
         T read(DataInput in) throws IOException;
     }
 
-    /** Writes a file that does not exist yet, and forces it; its name is the caller's to force. */
+    /** Creates, writes and fsyncs a new file. The caller must fsync the parent directory. */
     public static void write(Disk disk, Path path, Content content) throws IOException {
         try (DiskFile file = disk.create(path)) {
             CheckedOutputStream checked =
@@ -48,7 +51,11 @@ public final class CheckedFile {
         }
     }
 
-    /** @throws CorruptFileException where the file is not what was written */
+    /**
+     * Verifies the file's checksum and then parses the content.
+     *
+     * @throws CorruptFileException if the file is too short or the checksum does not match
+     */
     public static <T> T read(Disk disk, Path path, Reader<T> reader) throws IOException {
         try (DiskFile file = disk.open(path)) {
             long end = file.size() - CHECKSUM_BYTES;

@@ -3,7 +3,10 @@ package io.mq.core.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Stored bytes are not what was written. Names the file, the place, what was expected and found, and the next step. */
+/**
+ * Thrown when stored data is corrupt. The message gives the file, the position, the expected and actual values, and
+ * advice for the operator.
+ */
 public final class CorruptFileException extends IOException {
 
     private final String place;
@@ -12,7 +15,7 @@ public final class CorruptFileException extends IOException {
         this(file, "@%d: %s".formatted(position, damage));
     }
 
-    /** For damage that a library reports without a position. */
+    /** Creates an exception for corruption that a library reports without a file position. */
     public CorruptFileException(Path path, String damage, Throwable cause) {
         this(path, ": " + damage);
         initCause(cause);
@@ -25,7 +28,7 @@ public final class CorruptFileException extends IOException {
         this.place = place;
     }
 
-    /** What is wrong and where in the file, without the file's name and the advice. */
+    /** Returns the position and description of the corruption, without the file name and the advice. */
     public String damage() {
         return place;
     }

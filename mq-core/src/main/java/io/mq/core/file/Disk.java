@@ -9,65 +9,63 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file system, as far as mq uses it. Production runs on {@link NioDisk}; tests run the same code on a disk that
- * tears writes, loses what was not forced, flips bits and fills up.
+ * The file system operations that mq uses. Production code uses {@link NioDisk}. Tests use a simulated disk that tears
+ * writes, loses data that was not fsynced, flips bits and fills up.
  *
  * <h2>Durability</h2>
- * A created, renamed or deleted name is durable only after {@link #forceDirectory} of its directory has returned.
+ * Creating, renaming or deleting a file is durable only after {@link #forceDirectory} has returned for the parent
+ * directory.
  *
  * <h2>Threads</h2>
- * Safe for use by any thread.
+ * Thread-safe.
  *
  * <h2>Failure</h2>
- * A full disk is a {@link DiskFullException}; everything else is the {@link IOException} of the platform.
+ * A full disk causes a {@link DiskFullException}. Any other failure causes the JDK's usual {@link IOException}.
  */
 public interface Disk {
 
-    /** Opens an existing file for reading and writing. Throws {@link NoSuchFileException} where there is none. */
+    /** Opens an existing file for reading and writing. Throws {@link NoSuchFileException} if the file is missing. */
     DiskFile open(Path file) throws IOException;
 
-    /** Creates an empty file and opens it; an existing one is an error. */
+    /** Creates and opens an empty file. Fails if the file already exists. */
     DiskFile create(Path file) throws IOException;
 
     boolean exists(Path path) throws IOException;
 
-    /** The length of a file that need not be open. */
+    /** Returns the size of a file in bytes, without opening the file. */
     long size(Path file) throws IOException;
 
-    /** The names in a directory, sorted; empty where there is no such directory. */
+    /** Returns the sorted entries of a directory, or an empty list if the directory does not exist. */
     List<Path> list(Path directory) throws IOException;
 
-    /**
-     * Creates a directory and its missing parents, each durably: a directory entry is forced before anything can be
-     * stored below it.
-     */
+    /** Creates a directory and any missing parents. Each new directory entry is fsynced before this method returns. */
     void createDirectories(Path directory) throws IOException;
 
-    /** Creates a directory in one that exists, without forcing that. One that exists already is no error. */
+    /** Creates a directory, unless it already exists. The parent must exist, and is not fsynced. */
     void createDirectory(Path directory) throws IOException;
 
-    /** Replaces {@code target} atomically. */
+    /** Renames a file atomically, replacing {@code target} if it exists. */
     void rename(Path source, Path target) throws IOException;
 
-    /** Deletes a file or an empty directory; a missing one is no error. */
+    /** Deletes a file or an empty directory. Does nothing if the path does not exist. */
     void delete(Path path) throws IOException;
 
     void forceDirectory(Path directory) throws IOException;
 
     /**
-     * Takes the exclusive lock that {@code file} stands for, creating it where it is missing; the process's end gives
-     * it back.
+     * Tries to take an exclusive lock on a file, creating the file if necessary. The operating system releases the lock
+     * when the process exits.
      *
-     * @return closes to unlock; empty where another holder has it
+     * @return a handle that releases the lock when closed, or empty if the file is already locked
      */
     Optional<Closeable> tryLock(Path file) throws IOException;
 
-    /** Bytes that this process may still write below {@code directory}. */
+    /** Returns the number of bytes that this process can still write under {@code directory}. */
     long usableBytes(Path directory) throws IOException;
 
     /**
-     * Replaces a small file as a whole: a reader, now or after a crash, sees the old content or the new one, never a
-     * mixture.
+     * Replaces the content of a small file atomically and durably. A reader sees either the old or the new content,
+     * even after a crash.
      */
     default void replace(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -80,7 +78,7 @@ public interface Disk {
         forceDirectory(file.getParent());
     }
 
-    /** Deletes a directory with all that is in it; a missing one is no error. */
+    /** Deletes a directory recursively. Does nothing if the directory does not exist. */
     default void deleteTree(Path path) throws IOException {
         for (Path child : list(path)) {
             deleteTree(child);

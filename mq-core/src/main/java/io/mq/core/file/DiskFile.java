@@ -5,26 +5,26 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file, addressed by position. There is no file pointer, so readers and the one writer do not disturb each
- * other.
+ * An open file that is read and written at explicit positions. There is no shared file pointer, so readers and the
+ * writer do not interfere with each other.
  *
  * <h2>Durability</h2>
- * Written bytes survive the process, and survive the machine only once {@link #force()} has returned.
+ * Written bytes survive a process crash. They survive a power failure only after {@link #force()} has returned.
  *
  * <h2>Threads</h2>
- * Any number of threads may read while one writes. A thread inside a call must never be interrupted: the JDK would
- * close the file under everyone else.
+ * Any number of threads may read while one thread writes. Never interrupt a thread that is inside a call, because the
+ * JDK would then close the file for all threads.
  *
  * <h2>Failure</h2>
- * After a failed {@link #write} or {@link #force()} the content past the last successful force is unknown. Callers do
- * not retry a force.
+ * After a failed {@link #write} or {@link #force()}, the state of all data written since the last successful fsync is
+ * unknown. Callers must not retry a failed fsync.
  */
 public interface DiskFile extends Closeable {
 
     /**
      * Reads up to {@code target.remaining()} bytes.
      *
-     * @return the number of bytes read, possibly fewer than asked, or -1 at the end of the file
+     * @return the number of bytes read, possibly fewer than requested, or -1 at the end of the file
      */
     int read(ByteBuffer target, long position) throws IOException;
 
@@ -35,7 +35,7 @@ public interface DiskFile extends Closeable {
      */
     int write(ByteBuffer source, long position) throws IOException;
 
-    /** Puts all written bytes, and the length, on the disk itself. */
+    /** Fsyncs the file, which makes its content and its length durable. */
     void force() throws IOException;
 
     void truncate(long size) throws IOException;

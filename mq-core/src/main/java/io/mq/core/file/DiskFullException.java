@@ -3,7 +3,10 @@ package io.mq.core.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A write found no room. Unlike other I/O errors it passes: the same write may succeed once space is back. */
+/**
+ * Thrown when a write fails because the disk is full. Unlike other I/O errors, this one is transient: the same write
+ * may succeed after space has been freed.
+ */
 public final class DiskFullException extends IOException {
 
     public DiskFullException(Path file, IOException cause) {

@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The real disk, through {@link FileChannel}. */
+/** The production {@link Disk}, implemented with {@link FileChannel}. */
 public final class NioDisk implements Disk {
 
     /**
-     * The JDK copies what goes from and to the heap by way of memory outside of it, and keeps as much for each thread that has
-     * done so. With the largest messages, that would be 128 MiB for each.
+     * The maximum size of a single read or write with a heap buffer. The JDK copies heap buffers through a temporary
+     * direct buffer, which it caches per thread. Without this limit, the largest messages would pin 128 MiB per thread.
      */
     private static final int COPIED_BYTES_MAX = 8 << 20;
 
-    /** How files that exist are opened. */
+    /** The options for opening existing files. */
     private final Set<StandardOpenOption> access;
 
     public NioDisk() {
@@ -35,7 +35,7 @@ public final class NioDisk implements Disk {
         this.access = access;
     }
 
-    /** For who only looks at what is there, and may not be allowed more. */
+    /** Creates a disk that opens existing files read-only, for callers that may lack write permission. */
     public static NioDisk reading() {
         return new NioDisk(Set.of(StandardOpenOption.READ));
     }
@@ -127,15 +127,16 @@ public final class NioDisk implements Disk {
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        // To find the file store is to read the table of all mounts. The older call needs none, but answers a failure
-        // with 0.
+        // Files.getFileStore() reads the whole mount table, so try the cheaper java.io.File call first. That call
+        // returns 0 on failure, so confirm a result of 0 with getFileStore().
         long bytes = directory.toFile().getUsableSpace();
         return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
     /**
-     * The JDK has no type for ENOSPC and EDQUOT: there are only the C library's texts, which follow the locale, and the
-     * question how much room is left.
+     * Returns a {@link DiskFullException} if the error was caused by a full disk, and otherwise the original error. The
+     * JDK has no exception type for ENOSPC or EDQUOT, so this method matches the error message. The message depends on
+     * the locale, so the method also checks the free space.
      */
     private static IOException translated(Path file, IOException e) {
         String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
@@ -176,7 +177,7 @@ public final class NioDisk implements Disk {
             }
         }
 
-        /** Leaves so much of a buffer on the heap as may be copied, and returns the limit that it had. */
+        /** Limits a heap buffer to {@link #COPIED_BYTES_MAX} remaining bytes, and returns the previous limit. */
         private static int narrowed(ByteBuffer buffer) {
             int limit = buffer.limit();
             if (!buffer.isDirect() && buffer.remaining() > COPIED_BYTES_MAX) {

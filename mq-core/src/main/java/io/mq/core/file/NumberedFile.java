@@ -2,26 +2,27 @@ package io.mq.core.file;
 
 import java.nio.file.Path;
 
-/** Names of files that are told apart by a number, and sort as their numbers do. */
+/** Builds and parses file names that consist of a zero-padded number and a suffix. The names sort in numeric order. */
 public final class NumberedFile {
 
-    /** As many as the largest number has. */
+    /** Enough digits for any 64-bit number. */
     private static final int DIGITS = 20;
 
     private NumberedFile() {}
 
     /**
-     * Without a formatter: a start names every segment there is, and a formatter would be most of what that costs.
+     * Returns the file name for a number. This avoids {@code String.format}, which would dominate the cost of naming
+     * every segment at startup.
      *
-     * @param number not negative
-     * @param suffix from its point on
+     * @param number must not be negative
+     * @param suffix the file extension, including the dot
      */
     public static String name(long number, String suffix) {
         String digits = Long.toString(number);
         return "0".repeat(DIGITS - digits.length()) + digits + suffix;
     }
 
-    /** The number in a file's name. */
+    /** Parses the number in a file's name. */
     public static long numberOf(Path file) {
         String name = file.getFileName().toString();
         return Long.parseLong(name.substring(0, name.indexOf('.')));

@@ -12,11 +12,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * A lock on a file, against other processes and against everybody else in this one.
+ * An exclusive file lock that excludes both other processes and other users within this JVM.
  *
- * <p>POSIX gives a process's lock back as soon as the process closes the file, through whatever channel. So a file that is
- * locked in this process must not even be opened again, not by another deployment in the same application server
- * either. What is locked stands in the system properties, the one place that all class loaders share.
+ * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file. A locked file must
+ * therefore never be opened a second time in this JVM, not even by another deployment in the same application server.
+ * Held locks are registered in the system properties, because all class loaders share those.
  */
 final class ProcessLock implements Closeable {
 
@@ -30,7 +30,7 @@ final class ProcessLock implements Closeable {
         this.channel = channel;
     }
 
-    /** @return empty where another holder has it */
+    /** Tries to lock a file. Returns empty if the file is already locked. */
     static Optional<Closeable> tryTake(Path file) throws IOException {
         String property = HELD + identity(file);
         if (System.getProperties().putIfAbsent(property, file.toString()) != null) {
@@ -57,12 +57,12 @@ final class ProcessLock implements Closeable {
         return new ProcessLock(property, channel);
     }
 
-    /** The same for all paths that lead to a file. */
+    /** Creates the file if necessary, and returns a key that is the same for all paths to the file. */
     private static String identity(Path file) throws IOException {
         try {
             Files.createFile(file);
         } catch (FileAlreadyExistsException e) {
-            // As after every start but the first.
+            // Expected: the lock file remains from an earlier start.
         }
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath().toString() : key.toString();

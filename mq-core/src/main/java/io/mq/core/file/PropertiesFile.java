@@ -7,12 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/** A small file of keys and values that is read as a whole. */
+/** Reads small UTF-8 properties files from a {@link Disk}. */
 public final class PropertiesFile {
 
     private PropertiesFile() {}
 
-    /** @throws IllegalArgumentException where it holds something else */
+    /** Reads the whole file. Throws {@link IllegalArgumentException} if the content is malformed. */
     public static Properties read(Disk disk, Path path) throws IOException {
         Properties properties = new Properties();
         try (DiskFile file = disk.open(path)) {

@@ -1,2 +1,2 @@
-/** The disk behind a port, so that every durability rule can be tested by breaking the disk. */
+/** A file system abstraction, which lets tests check each durability rule by injecting disk failures. */
 package io.mq.core.file;

@@ -7,9 +7,9 @@ import io.mq.core.error.BrokerException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A submitted command and whoever waits for it.
+ * A submitted command, with the future that receives its result.
  *
- * @param size bytes of the command as {@link io.mq.core.command.CommandCodec} encodes it
+ * @param size the size of the command in bytes, as encoded by {@link io.mq.core.command.CommandCodec}
  */
 record Entry<R>(Command<R> command, int size, CompletableFuture<R> future) implements Work {
 
@@ -17,7 +17,7 @@ record Entry<R>(Command<R> command, int size, CompletableFuture<R> future) imple
         return command instanceof AppendCommand;
     }
 
-    /** Applies the command and returns what completes the caller. */
+    /** Applies the command, and returns an action that completes the future with the result. */
     Runnable apply(StateMachine stateMachine, long index) {
         try {
             R result = stateMachine.apply(index, command);

@@ -22,11 +22,12 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The journal of a single node: files on the local disk, written by one thread with group commit.
+ * The journal of a single node: a write-ahead log on the local disk, written by one thread with group commit.
  *
- * <p>The thread takes everything that waits, up to a bound, writes it as one block, forces it, applies it and completes
- * the callers; what arrives meanwhile is the next round. So the number of forces follows the disk's speed and not the
- * number of callers, and a lone caller waits for nobody.
+ * <p>The writer thread takes all queued commands, up to a size limit, and writes them as one block. It then fsyncs the
+ * block, applies the commands and completes their futures. Commands that arrive meanwhile form the next group commit.
+ * The fsync rate therefore depends on the disk's speed and not on the number of callers, and a single caller never
+ * waits for a group to fill.
  */
 public final class FileJournal extends QueuedJournal {
 
@@ -36,13 +37,13 @@ public final class FileJournal extends QueuedJournal {
     private final JournalListener listener;
     private final JournalFiles files;
 
-    /** Owned by the writer. */
+    /** The index that the next command gets. Used only by the writer thread. */
     private long nextIndex;
 
-    /** Owned by the writer. Whether all that is applied has reached its segments. */
+    /** Whether all applied batches have been written to their segments. Used only by the writer thread. */
     private boolean isRevealed = true;
 
-    /** Owned by the writer; grows to the largest command seen. */
+    /** The buffer for encoding blocks. Grows to fit the largest command so far. Used only by the writer thread. */
     private ByteBuffer blockBuffer;
 
     private FileJournal(
@@ -61,12 +62,13 @@ public final class FileJournal extends QueuedJournal {
     }
 
     /**
-     * Opens the journal for commands from {@code nextIndex} on, in a file of its own: nothing is ever appended behind
-     * what an earlier process left. Call it after a {@link JournalReplay} whose result a checkpoint already holds; the
-     * older files are given up.
+     * Opens the journal for commands from {@code nextIndex} on. The journal always starts a new file, and never appends
+     * to a file of an earlier process. Older files are discarded, so call this only after a {@link JournalReplay} whose
+     * result has been saved in a checkpoint.
      *
-     * @param housekeeping runs the preparation and recycling of files, which wait for the disk
-     * @param isRecycling whether the space of older files is used again, where what they hold stays until it is written over
+     * @param housekeeping runs the blocking tasks that preallocate and recycle files
+     * @param isRecycling whether to reuse the older files instead of deleting them; a reused file keeps its old content
+     *     until that is overwritten
      */
     public static FileJournal open(
             JournalConfig config,
@@ -105,7 +107,7 @@ public final class FileJournal extends QueuedJournal {
         }
     }
 
-    /** Runs the views whose turn it is: everything that was submitted before them has been applied. */
+    /** Runs the state reads at the head of the queue. All commands submitted before them have been applied. */
     private void runViews() {
         while (queue.peek() instanceof View<?> next) {
             queue.poll();
@@ -113,7 +115,10 @@ public final class FileJournal extends QueuedJournal {
         }
     }
 
-    /** Makes one round durable, applies it and completes its callers: what they learn is already visible to readers. */
+    /**
+     * Performs one group commit: makes the commands durable, applies them and completes their futures. The futures
+     * complete last, so that an acknowledged write is already visible to readers.
+     */
     private void write(Round round) {
         if (!isHealthy()) {
             fail(round, Refusals.failed(queue.failure()));
@@ -143,7 +148,10 @@ public final class FileJournal extends QueuedJournal {
         return round.apply(stateMachine, nextIndex);
     }
 
-    /** Has the batches forced into their segments, and writes to the journal where they are. */
+    /**
+     * Applies the appends and fsyncs their large batches directly into the segments. The journal block then needs only
+     * the headers of those batches.
+     */
     private List<Runnable> placeAndPersist(Round round) throws IOException {
         List<Runnable> completions = round.apply(stateMachine, nextIndex);
         long start = System.nanoTime();
@@ -159,7 +167,7 @@ public final class FileJournal extends QueuedJournal {
         return completions;
     }
 
-    /** Puts the round's commands, in the form in which they are journaled, into the block buffer. */
+    /** Encodes the commands into the block buffer. {@code form} maps each command to the command to be journaled. */
     private void encode(Round round, UnaryOperator<Command<?>> form) {
         if (round.blockBytes() > blockBuffer.capacity()) {
             blockBuffer = newBlockBuffer(round.blockBytes());
@@ -171,7 +179,7 @@ public final class FileJournal extends QueuedJournal {
         }
     }
 
-    /** Writes and forces the encoded round. */
+    /** Writes the block buffer to the current journal file and fsyncs the file. */
     private void persist(Round round, long placedBytes, long placeNanos) throws IOException {
         JournalFile file = files.current();
         JournalBlock.seal(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, round.size());

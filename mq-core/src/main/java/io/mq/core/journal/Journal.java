@@ -8,53 +8,57 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Makes commands durable in one order and applies them, in that order, to the state machine it was opened with.
+ * A write-ahead log of commands. The journal puts the commands in a total order, makes them durable, and applies them
+ * to a state machine in that order.
  *
  * <h2>Durability</h2>
- * A future completes only after its command is durable and applied. Commands whose future never completed may or may
- * not be there after a restart.
+ * A future completes successfully only after its command is durable and applied. A command whose future never completed
+ * may or may not survive a restart.
  *
  * <h2>Threads</h2>
- * Every method may be called by any thread and none but {@link #drain} and {@link #close} waits for the disk. Futures
- * complete on the journal's own thread: whoever chains work onto them must not block there.
+ * Thread-safe. Only {@link #drain} and {@link #close} wait for the disk. Futures complete on the journal's own thread,
+ * so their callbacks must not block.
  *
  * <h2>Failure</h2>
- * A refusal by the state machine completes the future exceptionally and changes nothing. After a failed write or force
- * the journal is poisoned: what was being written completes with {@code OUTCOME_UNKNOWN}, everything else with
- * {@code JOURNAL_FAILED}, until the process is restarted and the files are verified.
+ * If the state machine refuses a command, the future completes exceptionally and the state is unchanged. A failed write
+ * or fsync stops the journal until the process restarts and verifies the files. The commands being written fail with
+ * {@code OUTCOME_UNKNOWN}, and all others with {@code JOURNAL_FAILED}.
  */
 public interface Journal extends Closeable {
 
     <R> CompletableFuture<R> submit(Command<R> command);
 
     /**
-     * Looks at the state after all commands that were submitted before, while none is being applied.
+     * Runs a function that needs a consistent view of the state. The function runs after all previously submitted
+     * commands have been applied, and no command is applied while it runs.
      *
-     * @param view called with the position of the last applied command, on a thread of the journal; must be short
+     * @param view called on the journal's thread with the position of the last applied command; must return quickly
      */
     <T> CompletableFuture<T> view(Function<LogPosition, T> view);
 
-    /** Says that a checkpoint holds everything up to this position, so that a replay will not ask for it again. */
+    /** Allows the journal to discard all commands up to and including a position, because a checkpoint covers them. */
     void release(LogPosition through);
 
     /**
-     * Bytes of all commands since the journal was opened, wherever they were written; what came after a checkpoint is
-     * what a restart has to replay.
+     * Returns the total size of all commands since the journal was opened, including batches written directly to
+     * segments. The growth since the last checkpoint is the amount that a restart would have to replay.
      */
     long bytesWritten();
 
-    /** Stops the journal as a failed force of its own would; for a failure elsewhere that puts stored data in doubt. */
+    /**
+     * Stops the journal as if its own fsync had failed. Used when an I/O failure elsewhere may have lost stored data.
+     */
     void poison(IOException cause);
 
     boolean isHealthy();
 
     /**
-     * Refuses new commands and waits until those submitted are finished. Views go on, so that a last checkpoint can hold
-     * all of it. Where that takes too long, the journal fails.
+     * Refuses new commands and waits for the submitted commands to complete. {@link #view} still works afterwards, so
+     * that a final checkpoint can be taken. If the wait times out, the journal fails.
      */
     void drain();
 
-    /** Refuses new commands and views, finishes those submitted, and closes. May be called twice. */
+    /** Refuses new work, completes the work already submitted, and closes the journal. May be called twice. */
     @Override
     void close() throws IOException;
 }

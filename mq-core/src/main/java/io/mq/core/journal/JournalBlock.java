@@ -10,24 +10,24 @@ import java.util.function.ObjLongConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of writing: the commands of one round under one checksum. A round is written only after the one before was
- * forced, so whatever a power cut tears is the last block, as a whole.
+ * A journal block: the commands of one group commit, protected by one checksum. A block is written only after the
+ * previous block has been fsynced, so a power failure can tear only the last block.
  *
  * <table>
- * <caption>Layout, numbers little-endian; a block starts at a multiple of 8</caption>
+ * <caption>Layout (little-endian); a block starts at a multiple of 8</caption>
  * <tr><th>at</th><th>bytes</th><th>content</th></tr>
  * <tr><td>0</td><td>4</td><td>magic: 'M' 'Q' 'J' and the format version, 1</td></tr>
- * <tr><td>4</td><td>4</td><td>CRC32C of everything from 8 to the end of the body</td></tr>
- * <tr><td>8</td><td>8</td><td>salt of the file: a block left over from the file's former life has another</td></tr>
- * <tr><td>16</td><td>8</td><td>index of the first command; of the next one where there is none</td></tr>
+ * <tr><td>4</td><td>4</td><td>CRC32C of everything from byte 8 to the end of the body</td></tr>
+ * <tr><td>8</td><td>8</td><td>salt of the file; stale blocks in a recycled file have a different salt</td></tr>
+ * <tr><td>16</td><td>8</td><td>index of the first command, or the next index if the block is empty</td></tr>
  * <tr><td>24</td><td>4</td><td>length of the body</td></tr>
  * <tr><td>28</td><td>4</td><td>kind: 0 commands, 1 start of file, 2 end of file</td></tr>
  * <tr><td>32</td><td>4</td><td>number of commands</td></tr>
  * <tr><td>36</td><td>4</td><td>0</td></tr>
- * <tr><td>40</td><td></td><td>body: for each command its length in 4 bytes, then {@link CommandCodec}'s bytes</td></tr>
+ * <tr><td>40</td><td></td><td>body: for each command, a 4-byte length and the {@link CommandCodec} encoding</td></tr>
  * </table>
  *
- * <p>Recovery rule: {@link JournalReplay}.
+ * <p>See {@link JournalReplay} for the recovery rule.
  */
 final class JournalBlock {
 
@@ -51,7 +51,7 @@ final class JournalBlock {
         this.bytes = bytes;
     }
 
-    /** Space that a command takes in a body. */
+    /** Returns the number of bytes that a command occupies in a block, including its length prefix. */
     static int sizeOf(int commandSize) {
         return Integer.BYTES + commandSize;
     }
@@ -60,7 +60,7 @@ final class JournalBlock {
         return (size + 7) & ~7;
     }
 
-    /** Starts a block at the buffer's position; commands follow, then {@link #seal}. */
+    /** Starts a block by reserving space for its header. Call {@link #add} for each command, and then {@link #seal}. */
     static void begin(ByteBuffer target) {
         target.position(target.position() + HEADER_BYTES);
     }
@@ -72,7 +72,7 @@ final class JournalBlock {
         target.putInt(at, target.position() - at - Integer.BYTES);
     }
 
-    /** Completes the block that begins at {@code at} and ends at the buffer's position, and pads it. */
+    /** Fills in the header of the block that spans from {@code at} to the buffer's position, and pads the block. */
     static void seal(ByteBuffer target, int at, long salt, long firstIndex, int kind, int count) {
         int end = target.position();
         target.putInt(at, MAGIC);
@@ -88,7 +88,7 @@ final class JournalBlock {
         }
     }
 
-    /** A block without commands. */
+    /** Creates a block without commands, which marks the start or the end of a file. */
     static ByteBuffer mark(long salt, long nextIndex, int kind) {
         ByteBuffer block = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         begin(block);
@@ -96,16 +96,18 @@ final class JournalBlock {
         return block.flip();
     }
 
-    /** Whether the bytes at this place claim to be a block of the file with this salt. */
+    /**
+     * Returns whether a block's magic number and the given salt are found at a position. Does not verify the checksum.
+     */
     static boolean isClaimedAt(ByteBuffer buffer, int at, long salt) {
         return buffer.getInt(at) == MAGIC && buffer.getLong(at + SALT_AT) == salt;
     }
 
     /**
-     * Reads the block at this place of a file.
+     * Reads the block at a file position.
      *
-     * @param end where the file ends; a length that goes past it is not believed
-     * @return the intact block, or null where there is none
+     * @param end the size of the file; a block that would extend beyond it is invalid
+     * @return the block, or null if there is no intact block at the position
      */
     static JournalBlock read(DiskFile file, long at, long end, long salt) throws IOException {
         if (end - at < HEADER_BYTES) {
@@ -124,10 +126,10 @@ final class JournalBlock {
     }
 
     /**
-     * Takes the block that fills a buffer.
+     * Parses a buffer that contains exactly one block.
      *
-     * @param bytes little-endian, from position 0 to the limit, without padding; shared from now on
-     * @return the intact block, or null where there is none
+     * @param bytes the block without padding, little-endian, from position 0 to the limit; not copied
+     * @return the block, or null if the block is not intact
      */
     static JournalBlock parse(ByteBuffer bytes, long salt) {
         boolean isIntact = bytes.limit() >= HEADER_BYTES
@@ -143,7 +145,7 @@ final class JournalBlock {
         return (int) crc.getValue();
     }
 
-    /** The checksum in the header of the block that begins at the position of a little-endian buffer. */
+    /** Returns the checksum stored in the block that starts at the position of a little-endian buffer. */
     static int crc(ByteBuffer block) {
         return block.getInt(block.position() + CRC_AT);
     }
@@ -164,7 +166,7 @@ final class JournalBlock {
         return firstIndex() + count();
     }
 
-    /** Bytes to the next block. */
+    /** Returns the size of this block in bytes, including padding. */
     int paddedSize() {
         return padded(bytes.limit());
     }

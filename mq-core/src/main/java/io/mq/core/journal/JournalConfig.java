@@ -1,12 +1,13 @@
 package io.mq.core.journal;
 
 /**
- * Sizes of a {@link FileJournal}.
+ * The size limits of a {@link FileJournal}, in bytes.
  *
- * @param fileBytes size of each preallocated file
- * @param roundBytesMax how much one write and force carries at the most, unless a single command is larger
- * @param queueBytesMax how much may wait to be written before submits are refused
- * @param placedBytesMin how much must go to one log in a round to be forced into its segment instead of being journaled
+ * @param fileBytes the size of each preallocated file
+ * @param roundBytesMax the maximum size of a group commit, unless a single command is larger
+ * @param queueBytesMax the maximum total size of the queued commands; further commands are refused
+ * @param placedBytesMin the threshold for journaling by reference: if a group commit appends at least this much to a
+ *     partition, the batches are fsynced into the segment and only their headers are journaled
  */
 public record JournalConfig(int fileBytes, int roundBytesMax, int queueBytesMax, int placedBytesMin) {
 
@@ -21,7 +22,7 @@ public record JournalConfig(int fileBytes, int roundBytesMax, int queueBytesMax,
         }
     }
 
-    /** The largest command that fits into a file beside the file's own header and end mark. */
+    /** Returns the size of the largest command that fits into a file, next to the file's header and marker blocks. */
     public int commandBytesMax() {
         return fileBytes - JournalFile.HEADER_BYTES - 4 * JournalBlock.HEADER_BYTES;
     }

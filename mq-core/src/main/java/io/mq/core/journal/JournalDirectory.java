@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The names and lives of the journal's files. {@code <sequence>.journal} holds, or will hold, commands;
- * {@code <sequence>.spare} is a released one that waits for its next life, so that a new file costs no allocation.
+ * Creates, recycles and deletes journal files. A {@code <sequence>.journal} file holds commands, or is ready to. A
+ * {@code <sequence>.spare} file is an old journal file kept for reuse, which avoids allocating disk space again.
  *
- * <p>Not thread-safe; {@link FileJournal} guards it.
+ * <p>Not thread-safe. {@link JournalFiles} synchronizes access.
  */
 final class JournalDirectory {
 
     private static final String JOURNAL = ".journal";
     private static final String SPARE = ".spare";
 
-    /** More spares than this give their disk back: one in use, one prepared and one spare keep a steady load going. */
+    /**
+     * Spare files beyond this number are deleted. A steady load needs only the current file, the next and one spare.
+     */
     private static final int SPARES_MAX = 1;
 
     private static final int ZEROS_BYTES = 1 << 20;
@@ -38,14 +40,14 @@ final class JournalDirectory {
         this.salts = salts;
     }
 
-    /** The files that may hold commands, oldest first. */
+    /** Returns the files that may hold commands, oldest first. */
     static List<Path> journalFiles(Disk disk, Path directory) throws IOException {
         return withSuffix(disk, directory, JOURNAL);
     }
 
     /**
-     * Makes a file ready to be written: preallocated, with its header, forced, under its name. The order matters: each
-     * step is durable before the next, so that a crash leaves a spare or a complete file.
+     * Prepares a journal file for writing: preallocates or reuses a spare file, writes its header and renames it. Each
+     * step is durable before the next begins, so a crash leaves either a spare or a complete journal file.
      */
     JournalFile prepare(long sequence) throws IOException {
         Path spare = directory.resolve(NumberedFile.name(sequence, SPARE));
@@ -74,7 +76,7 @@ final class JournalDirectory {
         }
     }
 
-    /** Takes a file out of the journal, durably, and keeps or deletes it. */
+    /** Durably renames a journal file to a spare file, and deletes surplus spare files. */
     void retire(Path file) throws IOException {
         Path spare = directory.resolve(NumberedFile.name(NumberedFile.numberOf(file), SPARE));
         disk.rename(file, spare);

@@ -11,22 +11,22 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * One preallocated file of the journal: a header, then blocks.
+ * A preallocated journal file, consisting of a header followed by blocks.
  *
  * <table>
- * <caption>Header, numbers little-endian</caption>
+ * <caption>Header (little-endian)</caption>
  * <tr><th>at</th><th>bytes</th><th>content</th></tr>
  * <tr><td>0</td><td>4</td><td>magic: 'M' 'Q' 'F' and the format version, 1</td></tr>
  * <tr><td>4</td><td>4</td><td>CRC32C of bytes 8 to 24</td></tr>
  * <tr><td>8</td><td>8</td><td>sequence: the number in the file's name</td></tr>
- * <tr><td>16</td><td>8</td><td>salt: random, new at each use of the file</td></tr>
- * <tr><td>24</td><td></td><td>0 up to 4096, where the first block starts</td></tr>
+ * <tr><td>16</td><td>8</td><td>salt: a random number that changes whenever the file is reused</td></tr>
+ * <tr><td>24</td><td></td><td>zeros up to byte 4096, where the first block starts</td></tr>
  * </table>
  *
- * <p>Recovery rule: a file gets its name only after its header was forced, so a named file with a bad header is
- * corrupt.
+ * <p>Recovery rule: a file is renamed to {@code .journal} only after its header has been fsynced, so an invalid header
+ * always means corruption.
  *
- * <p>Confined to one thread at a time.
+ * <p>Not thread-safe.
  */
 final class JournalFile implements Closeable {
 
@@ -41,7 +41,7 @@ final class JournalFile implements Closeable {
     private final long salt;
     private final int capacity;
 
-    /** Where the next block goes. */
+    /** The file position at which the next block is written. */
     private int position = HEADER_BYTES;
 
     private JournalFile(Path path, DiskFile file, long sequence, long salt, int capacity) {
@@ -52,7 +52,7 @@ final class JournalFile implements Closeable {
         this.capacity = capacity;
     }
 
-    /** Writes and forces a new header into a preallocated file that does not carry its final name yet. */
+    /** Writes and fsyncs a new header. The file must be preallocated, and must not have its final name yet. */
     static void format(DiskFile file, long sequence, long salt) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         header.putInt(0, MAGIC).putLong(8, sequence).putLong(16, salt);
@@ -62,9 +62,9 @@ final class JournalFile implements Closeable {
     }
 
     /**
-     * Opens a file for writing from its start.
+     * Opens a file for writing, starting with the first block.
      *
-     * @throws CorruptFileException where the header is not intact
+     * @throws CorruptFileException if the header is invalid
      */
     static JournalFile open(Disk disk, Path path, long sequence) throws IOException {
         DiskFile file = disk.open(path);
@@ -116,12 +116,12 @@ final class JournalFile implements Closeable {
         return position;
     }
 
-    /** Whether a block of this size fits and leaves room for the end mark. */
+    /** Returns whether the file has space for a block of this size plus the end marker. */
     boolean hasRoomFor(int blockBytes) {
         return position + blockBytes + JournalBlock.HEADER_BYTES <= capacity;
     }
 
-    /** Writes a block without forcing it. */
+    /** Writes a block without fsyncing it. */
     void append(ByteBuffer block) throws IOException {
         int size = block.remaining();
         file.writeFully(block, position);

@@ -20,10 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * The journal's files as the writer sees them: one that is written, one that is prepared while the other fills, and the
- * full ones that wait for a checkpoint.
+ * Manages the files of an open journal: the current file, the next file that is prepared in the background, and the
+ * full files that must be kept until a checkpoint covers them.
  *
- * <p>The writer's methods belong to the writer's thread; {@link #release} may be called by any.
+ * <p>Any thread may call {@link #release} and {@link #bytesWritten}. The other methods are for the writer thread.
  */
 final class JournalFiles implements Closeable {
 
@@ -33,19 +33,22 @@ final class JournalFiles implements Closeable {
     private final Executor housekeeping;
     private final AtomicLong bytesWritten = new AtomicLong();
 
-    /** Guarded by {@code this}. Full files, oldest first. */
+    /** The full files, oldest first. Guarded by {@code this}. */
     private final Deque<FullFile> full = new ArrayDeque<>();
 
-    /** Guarded by {@code this}. Whether the current file can prove, by a block on disk, which index follows the full ones. */
+    /**
+     * Whether the current file contains an fsynced block. Until then the newest full file must be kept, because
+     * recovery needs at least one block to determine the journal's last index. Guarded by {@code this}.
+     */
     private boolean isCurrentProven;
 
-    /** Owned by the writer. */
+    /** The file being written. Used only by the writer thread. */
     private JournalFile current;
 
-    /** Owned by the writer. The next file; empty where the disk had no room for it. */
+    /** The next file, or empty if the disk was too full to create it. Used only by the writer thread. */
     private CompletableFuture<Optional<JournalFile>> prepared;
 
-    /** Owned by the writer. */
+    /** The index of the last fsynced command. Used only by the writer thread. */
     private long lastIndex;
 
     private record FullFile(Path path, long lastIndex) {}
@@ -58,9 +61,9 @@ final class JournalFiles implements Closeable {
     }
 
     /**
-     * Starts a new file and gives up all older ones, which the caller's checkpoint has made superfluous.
+     * Starts a new file and discards all older files. The caller must have a checkpoint that covers them.
      *
-     * @param isRecycling whether their space is used again; else nothing is left of what they hold
+     * @param isRecycling true to keep an old file for reuse, false to delete all old files and their content
      */
     static JournalFiles open(
             Disk disk,
@@ -98,9 +101,9 @@ final class JournalFiles implements Closeable {
     }
 
     /**
-     * Moves on to the next file where the current one cannot take a block of this size.
+     * Switches to the next file if the current file has no space for a block of this size.
      *
-     * @return false where a next file is needed and the disk has no room for one; nothing has changed then
+     * @return false if a new file is needed but the disk is full; nothing has changed in that case
      */
     boolean ensureRoomFor(int blockBytes, long nextIndex) throws IOException {
         if (current.hasRoomFor(blockBytes)) {
@@ -124,9 +127,9 @@ final class JournalFiles implements Closeable {
     }
 
     /**
-     * Notes that a block up to {@code index} is on disk.
+     * Records that a block ending with the command at {@code index} has been fsynced.
      *
-     * @param bytes what a replay of it reads
+     * @param bytes the number of bytes that a replay of the block would read
      */
     void forced(int bytes, long index) {
         lastIndex = index;
@@ -160,7 +163,7 @@ final class JournalFiles implements Closeable {
     private Optional<JournalFile> takePrepared() throws IOException {
         try {
             if (prepared.join().isEmpty()) {
-                // There was no room then; there may be now. Any other failure is final, as that of a write is.
+                // The disk was full at the last attempt, so try again. Other failures are not retried.
                 prepareNext();
             }
             return prepared.join();

@@ -10,22 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks at a journal's files one by one, without judging how they belong together, and changes nothing. */
+/** Checks each journal file for corruption, without modifying it. Does not check for gaps between files. */
 public final class JournalInspection {
 
     private JournalInspection() {}
 
     /**
-     * What one file holds.
+     * The result of inspecting one file.
      *
-     * @param firstIndex of the first intact block; 0 where there is none
-     * @param nextIndex one more than the last index of all intact blocks
-     * @param bytes of all intact blocks
-     * @param damage the first place that is not intact and has intact blocks behind it, or a damaged header
+     * @param firstIndex the first index of the first intact block, or 0 if no block is intact
+     * @param nextIndex the index that follows the last intact block
+     * @param bytes the total size of the intact blocks
+     * @param damage describes a corrupt file header, or the first corrupt block that is followed by an intact block
      */
     public record Report(Path file, long firstIndex, long nextIndex, int blocks, long bytes, Optional<String> damage) {}
 
-    /** The number of the newest file; 0 if there is none. */
+    /** Returns the sequence number of the newest journal file, or 0 if there are no files. */
     public static long newestFile(Disk disk, Path directory) throws IOException {
         List<Path> files = JournalDirectory.journalFiles(disk, directory);
         return files.isEmpty() ? 0 : NumberedFile.numberOf(files.get(files.size() - 1));

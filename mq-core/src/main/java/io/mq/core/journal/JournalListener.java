@@ -1,26 +1,26 @@
 package io.mq.core.journal;
 
-/** Told of what a journal does, for figures. Called on the journal's threads; must return at once. */
+/** Receives journal events for metrics. The methods run on the journal's threads and must not block. */
 public interface JournalListener {
 
     JournalListener NONE = (commands, bytes, placedBytes, nanos) -> {};
 
     /**
-     * One round of a node without others is durable.
+     * Called on a single node when a group commit has become durable.
      *
-     * @param bytes written to the journal
-     * @param placedBytes of batches that were forced into their segments instead
-     * @param forceNanos what the force took, and before it the placing of batches in their segments
+     * @param bytes the number of bytes written to the journal
+     * @param placedBytes the size of the batches that were fsynced directly into their segments
+     * @param forceNanos the time taken by the journal's fsync, plus the time to write and fsync those batches
      */
     void roundForced(int commands, int bytes, long placedBytes, long forceNanos);
 
     /**
-     * One entry of a replicated log is applied, whichever node has proposed it.
+     * Called when a Raft log entry has been applied, regardless of which node proposed it.
      *
-     * @param bytes of the entry
+     * @param bytes the size of the entry
      */
     default void entryApplied(int commands, int bytes) {}
 
-    /** An entry that this node has proposed, so long before, is on the disks of a majority, and applied here. */
+    /** Called when an entry proposed by this node has been committed and applied, {@code nanos} after its proposal. */
     default void entryCommitted(long nanos) {}
 }

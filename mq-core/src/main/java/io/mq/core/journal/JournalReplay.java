@@ -16,14 +16,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads the journal from the oldest file to the newest and applies what the checkpoint does not hold yet.
+ * Replays the journal at startup. Reads the files from oldest to newest, and applies the commands that follow the
+ * checkpoint.
  *
- * <p>Recovery rule. Blocks follow each other without a gap in their indexes, across files. Where a block is not intact,
- * nothing but an unacknowledged round may have been there: if any intact block of the same file or a later one carries
- * an index beyond the gap, something acknowledged is missing, and the replay refuses. Otherwise the journal ends there.
- * It also refuses when the last file ends with an end mark, which is written only when the next file is there, and when
- * the journal ends, or has no file at all, below what the checkpoint has applied: then the journal is not the one that
- * belongs to the checkpoint.
+ * <p>Recovery rule: command indexes are consecutive across blocks and files. A torn block at the end was never
+ * acknowledged, and is ignored. The replay fails in these cases:
+ *
+ * <ul>
+ *   <li>An intact block follows a gap in the indexes. Acknowledged commands are missing.
+ *   <li>The last file has an end marker. The marker is written only after the next file exists, so a file is missing.
+ *   <li>The journal has no files or ends before the checkpoint's index. It does not belong to this checkpoint.
+ * </ul>
  */
 public final class JournalReplay {
 
@@ -33,27 +36,27 @@ public final class JournalReplay {
     private final Path directory;
     private final StateMachine stateMachine;
 
-    /** The index that must come next. */
+    /** The index of the next command to apply. */
     private long expectedIndex;
 
-    /** One more than the highest index that the journal is known to have reached. */
+    /** The index that follows the highest index seen in the journal so far. */
     private long reachedIndex;
 
     private long commands;
     private long bytes;
 
-    /** Where the first block since the last intact one is missing; null while there is none. */
+    /** The first unreadable position after the last intact block, or null if there is no such position. */
     private Place gap;
 
-    /** Where the file that was read last has its end mark; null where it has none. */
+    /** The position of the end marker in the most recently read file, or null if that file has no end marker. */
     private Place endMark;
 
     private record Place(Path file, long position) {}
 
     /**
-     * What a replay did.
+     * The result of a replay.
      *
-     * @param nextIndex the index that the next command gets
+     * @param nextIndex the index for the next new command
      */
     public record Result(long nextIndex, long commands, long bytes) {}
 
@@ -65,18 +68,17 @@ public final class JournalReplay {
     }
 
     /**
-     * Reads everything that {@link #run} would read and applies nothing, so that a damaged journal is found before
-     * anything on disk is changed for its replay.
+     * Performs a dry run of the replay. This detects a corrupt journal before recovery modifies any file.
      *
-     * @param seen told of each command that would be applied
-     * @throws CorruptFileException as {@link #run} would
+     * @param seen called with each command that {@link #run} would apply
+     * @throws CorruptFileException if {@link #run} would throw it
      */
     public static void check(Disk disk, Path directory, long appliedIndex, Consumer<Command<?>> seen)
             throws IOException {
         run(disk, directory, appliedIndex, new Unmoved(seen));
     }
 
-    /** Applies nothing. */
+    /** A state machine for the dry run, which passes each command to a callback instead of applying it. */
     private record Unmoved(Consumer<Command<?>> seen) implements StateMachine {
 
         @Override
@@ -94,7 +96,7 @@ public final class JournalReplay {
     /**
      * Applies all commands after {@code appliedIndex}.
      *
-     * @throws CorruptFileException where something acknowledged cannot be read; nothing on disk has changed then
+     * @throws CorruptFileException if an acknowledged command cannot be read; the journal files are left unchanged
      */
     public static Result run(Disk disk, Path directory, long appliedIndex, StateMachine stateMachine)
             throws IOException {
@@ -177,11 +179,11 @@ public final class JournalReplay {
         try {
             stateMachine.apply(index, command);
         } catch (BrokerException refused) {
-            // It was refused the first time too; the answer has gone to the client of then.
+            // The command was also refused when first applied, and its client received the error then.
         }
     }
 
-    /** The next place at which the file claims to have a block, or -1. */
+    /** Returns the next file position that holds a block's magic number and the given salt, or -1 if there is none. */
     static long nextClaim(DiskFile file, long from, long end, long salt) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(SCAN_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (long at = from; at + JournalBlock.HEADER_BYTES <= end; ) {

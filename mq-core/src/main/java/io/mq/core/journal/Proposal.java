@@ -10,9 +10,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Commands that one entry of a {@link RaftLog} carries, and whoever waits for them on this node. It is settled once:
- * applied, refused or left in doubt, whichever comes first; what was left in doubt may still be applied later. Safe for
- * use by several threads.
+ * A group of commands that this node proposes as one {@link RaftLog} entry, with the futures of their callers.
+ *
+ * <p>A proposal is completed exactly once: as applied, as refused or with an unknown outcome. A proposal with an
+ * unknown outcome may still be applied later. Thread-safe.
  */
 public final class Proposal {
 
@@ -24,8 +25,10 @@ public final class Proposal {
     private final AtomicBoolean isSettled = new AtomicBoolean();
 
     /**
-     * @param onSettled runs once, before anyone is answered
-     * @param onAnswered runs once, when everyone is
+     * Creates a proposal and encodes its entry.
+     *
+     * @param onSettled runs once, before the commands' futures are completed
+     * @param onAnswered runs once, after the commands' futures are completed
      */
     Proposal(Round round, Runnable onSettled, Runnable onAnswered) {
         this.round = round;
@@ -34,7 +37,7 @@ public final class Proposal {
         this.onAnswered = onAnswered;
     }
 
-    /** Has the form of a block of the journal's files, so that a checksum goes with it from node to node. */
+    /** Encodes the commands as a {@link JournalBlock}, so that the entry carries a checksum between nodes. */
     private static ByteBuffer encode(Round round) {
         ByteBuffer entry = ByteBuffer.allocate(round.blockBytes()).order(ByteOrder.LITTLE_ENDIAN);
         JournalBlock.begin(entry);
@@ -44,17 +47,17 @@ public final class Proposal {
         return entry.flip().limit(size).asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** What the log is to hold; a view of its own for each caller. */
+    /** Returns the bytes of the Raft log entry, as a read-only buffer with its own position and limit. */
     public ByteBuffer entry() {
         return entry.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Bytes of {@link #entry()}. */
+    /** Returns the size of the entry in bytes. */
     public int size() {
         return entry.limit();
     }
 
-    /** Whether all of its commands are of these types. */
+    /** Returns whether every command in this proposal has one of the given types. */
     public boolean hasOnly(Set<CommandType> types) {
         return round.entries().stream()
                 .allMatch(each -> types.contains(each.command().type()));
@@ -68,22 +71,22 @@ public final class Proposal {
         return System.nanoTime() - proposedNanos;
     }
 
-    /** Answers that nothing has happened and nothing will. */
+    /** Fails the commands' futures. Use this only if the entry is certain never to be committed. */
     public void refuse(BrokerException answer) {
         settle(() -> round.refuse(answer));
     }
 
-    /** Answers that it may or may not be committed. */
+    /** Fails the commands' futures with {@code OUTCOME_UNKNOWN}, because the entry may or may not be committed. */
     public void doubt(Throwable cause) {
         settle(() -> round.refuse(Refusals.inDoubt(cause)));
     }
 
-    /** Applies the commands and returns what completes the callers. */
+    /** Applies the commands, and returns the actions that complete their futures. */
     List<Runnable> apply(StateMachine stateMachine, long index) {
         return round.applyAsOne(stateMachine, index);
     }
 
-    /** Answers the callers, where they were not answered before. */
+    /** Runs the action that completes the futures, unless this proposal has already been completed. */
     void settle(Runnable answers) {
         if (isSettled.compareAndSet(false, true)) {
             onSettled.run();

@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
-/** What every journal is at its entrance: a queue, and one thread that takes from it. */
+/** The base class of the journals. Provides the queue of submitted work and the journal thread that consumes it. */
 abstract class QueuedJournal implements Journal {
 
-    /** How soon applied commands that found the disk full try again to reach their segment. */
+    /** The interval between attempts to write applied batches to their segments while the disk is full. */
     static final Duration REVEAL_RETRY = Duration.ofMillis(100);
 
-    /** For the commands that were submitted before a close: a few writes, or an election. */
+    /** How long shutdown waits for submitted commands. Long enough for a few writes or a leader election. */
     private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(20);
 
     final WorkQueue queue;
@@ -25,14 +25,14 @@ abstract class QueuedJournal implements Journal {
     private final Thread taking;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** @param threads makes the thread that takes; it must never be interrupted */
+    /** @param threads creates the journal thread, which must never be interrupted */
     QueuedJournal(WorkQueue queue, StateMachine stateMachine, ThreadFactory threads) {
         this.queue = queue;
         this.stateMachine = stateMachine;
         this.taking = threads.newThread(this::run);
     }
 
-    /** To be called once, when everything is there that taking needs. */
+    /** Starts the journal thread. Call this once, after the subclass is fully initialized. */
     final void startTaking() {
         taking.start();
     }
@@ -49,23 +49,26 @@ abstract class QueuedJournal implements Journal {
         }
     }
 
-    /** Takes from the queue, on its thread, until the queue {@linkplain WorkQueue#isThrough is through}. */
+    /**
+     * The main loop of the journal thread. Processes the queue until it is
+     * {@linkplain WorkQueue#isThrough closed and empty}.
+     */
     abstract void take();
 
-    /** The journal has failed, and takes no more commands. Any thread may call it. */
+    /** Marks the journal as failed, so that it refuses all further commands. May be called by any thread. */
     abstract void stop(Throwable cause);
 
     /**
-     * Refuses what is new, and waits until the thread has taken what was submitted.
+     * Closes the queue, and waits for the journal thread to finish the submitted work.
      *
-     * @throws IOException where that takes too long; the journal has failed then
+     * @throws IOException if the wait times out, which also fails the journal
      */
     final void closeQueue() throws IOException {
         queue.close();
         awaitOrFail("closing the journal", ended::join);
     }
 
-    /** Failing the journal answers the callers whose commands are stuck. */
+    /** Runs a task with a timeout. A timeout fails the journal, so that callers of stuck commands get an error. */
     private void awaitOrFail(String activity, Deadlines.Task task) throws IOException {
         try {
             Deadlines.run(activity, FINISH_TIMEOUT, task);
@@ -83,7 +86,7 @@ abstract class QueuedJournal implements Journal {
                 : CompletableFuture.failedFuture(Refusals.tooNew(level));
     }
 
-    /** The {@linkplain io.mq.core.command.Levels feature level} from which on a command may be journaled. */
+    /** Returns the minimum {@linkplain io.mq.core.command.Levels feature level} required to journal a command. */
     int levelOf(Command<?> command) {
         return command.type().level();
     }
@@ -108,7 +111,7 @@ abstract class QueuedJournal implements Journal {
         try {
             awaitOrFail("finishing the journal's commands", queue::drain);
         } catch (IOException e) {
-            // The journal has failed and says why. Closing goes on without a checkpoint.
+            // The journal has failed and has logged the cause. Shutdown continues without a final checkpoint.
         }
     }
 }

@@ -19,18 +19,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The journal of a node in a cluster: a command is durable when a majority of the nodes has it on disk.
+ * The journal of a cluster node, backed by a Raft log. A command is durable once a majority of the voters have fsynced
+ * it.
  *
- * <p>One thread takes everything that waits, up to a bound, and proposes it as one entry of the replicated log; while as
- * many entries as may be are under way, what arrives shares the next. So a lone caller waits for nobody, and under load
- * entries are large. What is committed is applied by the log's own thread, in the log's order, which is the order of
- * submission for what one node submits; commands of one entry have the same index.
+ * <p>The proposer thread takes all queued commands, up to a size limit, and proposes them as one log entry. When the
+ * limit on in-flight entries is reached, new commands accumulate for the next entry. A single caller therefore never
+ * waits for an entry to fill, and entries grow under load.
+ *
+ * <p>The Raft log's own thread applies committed entries in log order. Commands from the same node keep their
+ * submission order. All commands in an entry share the entry's index.
  */
 public final class RaftJournal extends QueuedJournal {
 
     private static final Logger LOG = System.getLogger(RaftJournal.class.getName());
 
-    /** The largest command that nodes of the first level take: they close their logs over an entry of more than 16 MiB. */
+    /**
+     * The maximum command size at feature level 1. Nodes at that level shut down their Raft log if an entry exceeds 16
+     * MiB.
+     */
     private static final int FIRST_LEVEL_BYTES_MAX = (16 << 20) - (1 << 10);
 
     private final RaftJournalConfig config;
@@ -39,16 +45,16 @@ public final class RaftJournal extends QueuedJournal {
     private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesWritten = new AtomicLong();
 
-    /** Held while the state is changed or looked at. */
+    /** Held while the state machine is modified or viewed. */
     private final Object stateLock = new Object();
 
-    /** Guarded by stateLock. */
+    /** The position of the last applied entry. Guarded by {@code stateLock}. */
     private LogPosition applied;
 
-    /** Guarded by stateLock. Whether all that is applied has reached its segments. */
+    /** Whether all applied batches have been written to their segments. Guarded by {@code stateLock}. */
     private boolean isRevealed = true;
 
-    /** Set before the proposer starts. */
+    /** Set once, before the proposer thread starts. */
     private RaftLog log;
 
     private RaftJournal(
@@ -65,9 +71,9 @@ public final class RaftJournal extends QueuedJournal {
     }
 
     /**
-     * Opens the journal over a log that begins behind what the state machine holds already.
+     * Opens the journal and its Raft log. Only entries after {@code applied} are applied to the state machine.
      *
-     * @param applied the last entry that the state machine holds
+     * @param applied the position of the last entry that the state machine already contains
      */
     public static RaftJournal open(
             RaftJournalConfig config,
@@ -89,7 +95,7 @@ public final class RaftJournal extends QueuedJournal {
         return command.sizeInBytes() > FIRST_LEVEL_BYTES_MAX ? Math.max(level, Levels.LEVELS) : level;
     }
 
-    // --- the proposing thread ---
+    // Methods that run on the proposer thread.
 
     @Override
     void take() {
@@ -131,7 +137,10 @@ public final class RaftJournal extends QueuedJournal {
         mayBeInFlight.release(config.entriesInFlightMax());
     }
 
-    /** Proposes a round; whatever comes of it releases what the caller has acquired. */
+    /**
+     * Proposes a group of commands as one entry. The caller must hold a permit of {@link #mayBeInFlight}. The permit is
+     * released when the proposal completes, whatever the outcome.
+     */
     private void propose(Round round) {
         Throwable failure = queue.failure();
         if (failure != null) {
@@ -145,12 +154,12 @@ public final class RaftJournal extends QueuedJournal {
             inFlight.remove(self[0]);
             queue.settle(round);
         };
-        // Only then, for whoever waits until none is in flight is promised that all are answered.
+        // Release the permit only after the futures are completed, because awaitNoneInFlight() relies on that order.
         Proposal proposal = self[0] = new Proposal(round, onSettled, mayBeInFlight::release);
         inFlight.add(proposal);
         log.propose(proposal);
         if (!isHealthy()) {
-            // It may have failed after the look above and before this proposal could be found among those in flight.
+            // The journal may have failed just before this proposal was added to inFlight, so that stop() missed it.
             proposal.doubt(queue.failure());
         }
     }
@@ -171,17 +180,17 @@ public final class RaftJournal extends QueuedJournal {
         }
     }
 
-    /** Called with stateLock held. */
+    /** Makes applied batches visible to readers. The caller must hold {@code stateLock}. */
     private void reveal() {
         boolean wasRevealed = isRevealed;
         isRevealed = stateMachine.reveal();
         if (wasRevealed && !isRevealed) {
-            // Trying again is the proposer's, which may be asleep.
+            // The disk is full. Queue a no-op to wake the proposer thread, which retries the write.
             var unused = queue.view(position -> position);
         }
     }
 
-    // --- the log's thread ---
+    // Code that runs on the Raft log's apply thread.
 
     private final class Applier implements RaftLog.Replica {
 
@@ -199,7 +208,10 @@ public final class RaftJournal extends QueuedJournal {
             });
         }
 
-        /** The state keeps parts of what it applies and writes into them, while the log may still send its own bytes. */
+        /**
+         * Copies an entry. The state machine retains and modifies the bytes that it applies, while the Raft log may
+         * still be sending the original to other nodes.
+         */
         private static ByteBuffer copyOf(ByteBuffer entry) {
             return ByteBuffer.allocate(entry.remaining())
                     .order(ByteOrder.LITTLE_ENDIAN)
@@ -211,7 +223,7 @@ public final class RaftJournal extends QueuedJournal {
             try {
                 stateMachine.apply(position.index(), command);
             } catch (BrokerException refused) {
-                // The node that has proposed it answers the client.
+                // Ignored here: the node that proposed the command reports the error to the client.
             }
         }
 
@@ -238,7 +250,7 @@ public final class RaftJournal extends QueuedJournal {
             synchronized (stateLock) {
                 requireHealthy();
                 if (position.index() <= applied.index()) {
-                    // A snapshot was installed meanwhile that holds it.
+                    // A snapshot that was installed in the meantime already includes this entry.
                     return List.of();
                 }
                 try {
@@ -277,7 +289,8 @@ public final class RaftJournal extends QueuedJournal {
                 applied = position;
                 isRevealed = true;
             }
-            // It may hold some of these, and the log does not bring them any more then.
+            // The snapshot may include in-flight proposals. Those would never be applied individually, so fail all
+            // in-flight proposals with an unknown outcome.
             inFlight.forEach(proposal -> proposal.doubt(new IllegalStateException("a checkpoint was taken over")));
             return position;
         }
@@ -288,13 +301,16 @@ public final class RaftJournal extends QueuedJournal {
         }
     }
 
-    // --- any thread ---
+    // Methods that any thread may call.
 
-    /** Takes no more, leaves the quorum and answers whoever waits; whether theirs is committed is for others to say. */
+    /**
+     * Fails the journal and leaves the Raft quorum. In-flight commands fail with {@code OUTCOME_UNKNOWN}, because the
+     * other nodes may still commit them.
+     */
     @Override
     void stop(Throwable cause) {
         if (isHealthy()) {
-            // What fails after it, fails because of it.
+            // Log only the first failure, since later failures are its consequences.
             LOG.log(Level.ERROR, "The journal has failed and this node leaves its quorum until mq is restarted", cause);
             queue.fail(cause);
         }

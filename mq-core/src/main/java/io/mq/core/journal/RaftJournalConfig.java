@@ -1,13 +1,14 @@
 package io.mq.core.journal;
 
 /**
- * Sizes of a {@link RaftJournal}.
+ * The limits of a {@link RaftJournal}.
  *
- * @param commandBytesMax of the largest command
- * @param entryBytesMax how much one entry of the log carries at the most, unless a single command is larger; the cost of
- *     an entry hardly depends on its size
- * @param queueBytesMax how much may wait to be committed before submits are refused
- * @param entriesInFlightMax how many entries may be under way to the other nodes; what comes meanwhile shares the next
+ * @param commandBytesMax the maximum size of a command
+ * @param entryBytesMax the maximum size of a Raft log entry, unless a single command is larger; large entries are
+ *     efficient, because the cost of an entry hardly depends on its size
+ * @param queueBytesMax the maximum total size of the uncommitted commands; further commands are refused
+ * @param entriesInFlightMax the maximum number of entries being replicated at once; further commands accumulate for the
+ *     next entry
  */
 public record RaftJournalConfig(int commandBytesMax, int entryBytesMax, int queueBytesMax, int entriesInFlightMax) {
 
@@ -26,7 +27,7 @@ public record RaftJournalConfig(int commandBytesMax, int entryBytesMax, int queu
         }
     }
 
-    /** Bytes of the largest entry that there can be. */
+    /** Returns the size in bytes of the largest possible entry. */
     public int largestEntryBytes() {
         return entryBytesOf(commandBytesMax);
     }

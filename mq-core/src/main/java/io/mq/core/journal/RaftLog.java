@@ -6,67 +6,71 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A log that several nodes keep alike, as {@link RaftJournal} needs it from a consensus engine: whatever the engine says
- * to be committed is on the disks of a majority and is never taken back.
+ * The interface through which {@link RaftJournal} uses a Raft implementation. A committed entry is on the disks of a
+ * majority of the voters, and is never rolled back.
  *
  * <h2>Threads</h2>
- * {@link #propose} is called by one thread, which may wait in it; the other methods by any.
+ * {@link #propose} is called by a single thread, and may block. Any thread may call the other methods.
  */
 public interface RaftLog extends Closeable {
 
-    /** A log begins another file after so many bytes at the latest, and deletes whole files only. */
+    /** The size at which the Raft log rolls to a new file, at the latest. The log is purged in whole files. */
     int FILE_BYTES_MAX = 1 << 20;
 
-    /** Opens the log. */
+    /** A factory that opens a Raft log. */
     interface Opener {
 
-        /** @param replica is given what the log holds committed behind its checkpoint, and what follows, once this has
-         *     returned */
+        /**
+         * Opens the log. After this method returns, the replica receives all committed entries that follow its
+         * checkpoint.
+         */
         RaftLog open(Replica replica) throws IOException;
     }
 
-    /** What is driven by the log: one thread at a time calls it, in the order of the log. */
+    /** The local replica, to which the Raft log applies entries. Called in log order, by one thread at a time. */
     interface Replica {
 
         /**
-         * Applies a committed entry of another node, or of an earlier life of this one.
+         * Applies a committed entry that was proposed by another node, or by this node before a restart.
          *
-         * @param entry little-endian, {@link Proposal#entry()} of whoever proposed it; only read during the call
-         * @throws RuntimeException where the replica can no longer be trusted; it must leave the quorum then
+         * @param entry the proposer's {@link Proposal#entry()}, little-endian; not modified, and not used after the
+         *     call
+         * @throws RuntimeException if the replica's state can no longer be trusted; the node must then leave the quorum
          */
         void apply(LogPosition position, ByteBuffer entry);
 
-        /** Applies a committed entry that this node has proposed, also where it was answered before. */
+        /** Applies a committed entry that this node proposed, even if the proposal's futures have already failed. */
         void apply(LogPosition position, Proposal own);
 
         /**
-         * Has the state replaced by one that holds everything up to a position, which this node can no longer get from
-         * the log. What the log brings of that later is passed over.
+         * Installs a snapshot that covers all entries up to a position. Used when those entries are no longer available
+         * from the log. Entries up to the position are ignored afterwards. Does nothing if the replica has already
+         * reached the position.
          *
-         * @param change runs while nothing is applied; where it fails, so has the replica
-         * @return up to where the replica holds everything; nothing is replaced where that was not less before
+         * @param change replaces the state while no entry is being applied; if it throws, the replica fails
+         * @return the position of the last entry that the replica now contains
          */
         LogPosition install(LogPosition position, Change change) throws IOException;
 
-        /** The log cannot be written or read any more: nothing more will be committed by this node. */
+        /** Reports that the Raft log can no longer be read or written, so this node will commit no more entries. */
         void fail(Throwable cause);
     }
 
-    /** Replaces a state. */
+    /** An action that replaces the replica's state with a snapshot. */
     @FunctionalInterface
     interface Change {
         void run() throws IOException;
     }
 
     /**
-     * Tries to have a proposal committed. It is applied when that has happened, or {@linkplain Proposal#refuse refused},
-     * or left {@linkplain Proposal#doubt in doubt}.
+     * Submits a proposal for commit. The proposal is eventually applied, {@linkplain Proposal#refuse refused}, or
+     * failed with an {@linkplain Proposal#doubt unknown outcome}.
      */
     void propose(Proposal proposal);
 
-    /** Says that a checkpoint holds everything up to this position, so that it will not be asked for again. */
+    /** Allows the log to purge all entries up to and including a position, because a checkpoint covers them. */
     void release(LogPosition through);
 
-    /** Leaves the quorum, because this node's replica can no longer be trusted. Returns at once. */
+    /** Leaves the quorum, because this node's replica can no longer be trusted. Does not block. */
     void leave();
 }

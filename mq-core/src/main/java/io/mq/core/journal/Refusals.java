@@ -4,7 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
 
-/** What a {@link FileJournal} answers where it does not take a command. */
+/** Creates the exceptions with which a journal fails commands. */
 final class Refusals {
 
     private static final Duration DISK_FULL_RETRY = Duration.ofSeconds(1);

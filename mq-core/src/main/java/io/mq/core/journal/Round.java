@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands that are written, forced and applied together. Appends that are worth to be {@linkplain StateMachine#place
- * placed} have a round to themselves: they are applied before they are durable, which nothing else may be.
+ * The commands of one group commit, which are written, fsynced and applied together.
+ *
+ * <p>Large appends can be {@linkplain StateMachine#forceIntoSegments written directly to their segments}. This requires
+ * applying them before they are durable, which is safe only for appends. Such a group therefore contains no other
+ * commands.
  */
 final class Round {
 
@@ -18,15 +21,17 @@ final class Round {
     private boolean hasAppendsOnly = true;
 
     /**
-     * @param bytesMax of the block, unless a single command is larger
-     * @param placedBytesMin how much must go to one log to be placed
+     * Creates an empty group.
+     *
+     * @param bytesMax the maximum size of the journal block, unless a single command is larger
+     * @param placedBytesMin the minimum number of bytes per partition for writing directly to the segment
      */
     Round(int bytesMax, int placedBytesMin) {
         this.bytesMax = bytesMax;
         this.placedBytesMin = placedBytesMin;
     }
 
-    /** Adds the next command, unless it has to wait for a round of its own. */
+    /** Adds a command to this group. Returns false if the command must wait for the next group commit. */
     boolean add(Entry<?> next) {
         if (!entries.isEmpty() && !isJoinedBy(next)) {
             return false;
@@ -44,7 +49,7 @@ final class Round {
         return next.isAppend() ? hasAppendsOnly || next.size() < placedBytesMin : !isPlaced();
     }
 
-    /** Whether its appends are to be placed. */
+    /** Returns whether this group consists only of appends, and is large enough to be written directly to segments. */
     boolean isPlaced() {
         return hasAppendsOnly && bytes >= placedBytesMin;
     }
@@ -61,12 +66,12 @@ final class Round {
         return entries.size();
     }
 
-    /** Of the block that holds all commands whole, its padding included. */
+    /** Returns the padded size of a journal block that holds all the commands in full. */
     int blockBytes() {
         return JournalBlock.padded(bytes);
     }
 
-    /** Applies the commands, each with the next index, and returns what completes their callers. */
+    /** Applies the commands with consecutive indexes, and returns the actions that complete their futures. */
     List<Runnable> apply(StateMachine stateMachine, long firstIndex) {
         List<Runnable> completions = new ArrayList<>(entries.size());
         for (Entry<?> entry : entries) {
@@ -75,7 +80,7 @@ final class Round {
         return completions;
     }
 
-    /** Applies the commands as one entry of a log: all have the same index. */
+    /** Applies the commands as one Raft log entry, in which all commands have the same index. */
     List<Runnable> applyAsOne(StateMachine stateMachine, long index) {
         return entries.stream().map(entry -> entry.apply(stateMachine, index)).toList();
     }
@@ -84,7 +89,7 @@ final class Round {
         entries.forEach(entry -> entry.refuse(answer));
     }
 
-    /** Of the commands alone, as they were submitted. */
+    /** Returns the total encoded size of the commands, without the overhead of the block. */
     long commandBytes() {
         return entries.stream().mapToLong(Entry::size).sum();
     }

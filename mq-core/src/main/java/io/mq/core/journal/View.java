@@ -5,7 +5,7 @@ import io.mq.core.error.BrokerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A look at the state between two rounds, and whoever waits for it. */
+/** A queued function that reads the state between two group commits, with the future that receives its result. */
 record View<T>(Function<LogPosition, T> view, CompletableFuture<T> future) implements Work {
 
     void look(LogPosition applied) {

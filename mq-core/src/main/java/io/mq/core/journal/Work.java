@@ -2,9 +2,9 @@ package io.mq.core.journal;
 
 import io.mq.core.error.BrokerException;
 
-/** What the journal's writer does, in the order in which it was asked to. */
+/** An item in the journal's queue: either a command or a read of the state. Items are processed in FIFO order. */
 sealed interface Work permits Entry, View {
 
-    /** Ends it without having done it. */
+    /** Fails this item's future without processing the item. */
     void refuse(BrokerException answer);
 }

@@ -13,8 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Commands and views in the order in which a journal was asked for them, bounded in bytes. Any thread adds; one thread,
- * the journal's, takes, and every future is answered whenever that thread ends.
+ * A journal's FIFO queue of commands and state reads, bounded by the total size of the commands. Any thread may add
+ * work, and only the journal thread removes it. Once that thread has exited, all remaining and later work fails, so no
+ * future is left incomplete.
  */
 final class WorkQueue {
 
@@ -22,22 +23,24 @@ final class WorkQueue {
     private final int queueBytesMax;
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
 
-    /** Bytes of submitted commands that are not {@linkplain #settle settled}. */
+    /** The total size of the commands that have been submitted but have not {@linkplain #settle completed}. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
-    /** The taking thread while it sleeps, or is about to: whoever adds work then wakes it. */
+    /**
+     * The journal thread while it is parked or about to park, and otherwise null. A thread that adds work unparks it.
+     */
     private volatile Thread sleeper;
 
     /** Whether new commands are refused. */
     private volatile boolean isDraining;
 
-    /** Whether the taking thread is to end when nothing is left. Invariant: isDraining. */
+    /** Whether the journal thread should exit once the queue is empty. Implies {@code isDraining}. */
     private volatile boolean isClosing;
 
-    /** Set when nothing more is taken: whoever has added work then answers it. */
+    /** Whether the journal thread has exited. A thread that adds work afterwards must fail that work itself. */
     private volatile boolean hasEnded;
 
-    /** Set once and for all when the journal has failed. */
+    /** The cause of the journal's failure, or null while the journal is healthy. Never reset. */
     private volatile Throwable failure;
 
     WorkQueue(int commandBytesMax, int queueBytesMax) {
@@ -45,7 +48,7 @@ final class WorkQueue {
         this.queueBytesMax = queueBytesMax;
     }
 
-    // --- any thread ---
+    // Methods that any thread may call.
 
     <R> CompletableFuture<R> submit(Command<R> command) {
         int size = CommandCodec.sizeOf(command);
@@ -88,42 +91,42 @@ final class WorkQueue {
         }
     }
 
-    /** From now on commands are refused. Waits until those submitted are finished. */
+    /** Refuses new commands, and waits for the submitted commands to complete. */
     void drain() {
         isDraining = true;
         try {
-            // A view takes its turn behind what was submitted before.
+            // This no-op runs only after all previously submitted commands have completed.
             view(position -> position).join();
         } catch (CompletionException closed) {
-            // The taking thread has ended, and everything is answered.
+            // The journal thread has already exited, so all futures are complete.
         }
     }
 
-    /** Has the taking thread end when nothing is left. */
+    /** Refuses new commands, and makes the journal thread exit once the queue is empty. */
     void close() {
         isDraining = true;
         isClosing = true;
         wake();
     }
 
-    /** From now on commands are refused with this cause. Those submitted are the taking thread's to answer. */
+    /** Refuses new commands with the given cause. The journal thread must fail the commands already queued. */
     void fail(Throwable cause) {
         failure = cause;
     }
 
-    /** Why the journal has failed; null while it has not. */
+    /** Returns the cause of the journal's failure, or null if the journal is healthy. */
     Throwable failure() {
         return failure;
     }
 
-    /** The round's commands no longer count as waiting. */
+    /** Frees the queue capacity that was used by the commands of a completed group commit. */
     void settle(Round round) {
         queuedBytes.addAndGet(-round.commandBytes());
     }
 
-    // --- the taking thread ---
+    // Methods that only the journal thread may call.
 
-    /** What is next; null where nothing waits. */
+    /** Returns the next item without removing it, or null if the queue is empty. */
     Work peek() {
         return queue.peek();
     }
@@ -132,7 +135,7 @@ final class WorkQueue {
         return queue.poll();
     }
 
-    /** Adds the commands that come next to a round, as far as they may share it. */
+    /** Moves commands from the head of the queue into a group commit, for as long as the group accepts them. */
     Round pollInto(Round round) {
         while (queue.peek() instanceof Entry<?> next && round.add(next)) {
             queue.poll();
@@ -140,12 +143,12 @@ final class WorkQueue {
         return round;
     }
 
-    /** Whether nothing is left and nothing more is to come. */
+    /** Returns whether the queue is closed and empty. */
     boolean isThrough() {
         return isClosing && queue.isEmpty();
     }
 
-    /** Sleeps until there is work or {@link #close}, or for {@code timeout} where one is given. */
+    /** Parks until work arrives, the queue is closed or the timeout expires. A null timeout means no time limit. */
     void sleep(Duration timeout) {
         sleeper = Thread.currentThread();
         if (queue.isEmpty() && !isClosing) {
@@ -158,7 +161,7 @@ final class WorkQueue {
         sleeper = null;
     }
 
-    /** The last that the taking thread does: what was added after it looked is answered. */
+    /** Called by the journal thread as it exits. Fails all work that is still queued or is added later. */
     void end() {
         hasEnded = true;
         refuseLateWork();

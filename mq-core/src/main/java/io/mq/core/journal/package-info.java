@@ -1,2 +1,2 @@
-/** Makes commands durable, in one order, with one force for all that wait. */
+/** The write-ahead log, which orders commands and makes them durable with group commit, locally or through Raft. */
 package io.mq.core.journal;

@@ -9,7 +9,10 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Walks over the batches of a segment file, by their headers alone where nothing else is asked. Confined to one thread. */
+/**
+ * Iterates over the batches of a segment file. Parses only the headers, unless the caller requests a whole batch. Not
+ * thread-safe.
+ */
 final class BatchScanner {
 
     private static final int WINDOW_BYTES = 64 << 10;
@@ -18,23 +21,23 @@ final class BatchScanner {
     private final DiskFile file;
     private final int end;
 
-    /** What is read at a time; replaced by a larger one for a batch that does not fit. */
+    /** The read buffer. Replaced by a larger buffer if a batch does not fit. */
     private ByteBuffer window;
 
     private int position;
 
-    /** The file position of the window's first byte. */
+    /** The file position of the first byte in the read buffer. */
     private int windowStart;
 
     private boolean hasBatch;
 
-    /** Whether it steps over a batch whose header is damaged, where the next one can be found. */
+    /** Whether to skip a batch with a corrupt header, provided that the next batch can be located. */
     private final boolean isTolerant;
 
-    /** The damage that it has stepped over to reach its batch; null for none. */
+    /** The corruption that was skipped to reach the current batch, or null if nothing was skipped. */
     private CorruptFileException skipped;
 
-    /** What the header at {@link #position} says. Not the header itself: the window it lies in is filled anew. */
+    /** The header fields of the current batch. They are copied out because the read buffer is reused. */
     private int batchSize;
 
     private long batchBaseOffset;
@@ -42,14 +45,16 @@ final class BatchScanner {
     private long appendTimeMillis;
 
     /**
-     * @param position where a batch starts
-     * @param end where the last one ends
+     * Creates a scanner that fails on a corrupt header.
+     *
+     * @param position the file position of the first batch to scan
+     * @param end the file position at which the last batch ends
      */
     BatchScanner(Path path, DiskFile file, int position, int end) throws IOException {
         this(path, file, position, end, false);
     }
 
-    /** A scanner for which a damaged header does not hide the batches after it. */
+    /** Creates a scanner that skips a batch with a corrupt header, so that later batches stay readable. */
     static BatchScanner tolerant(Path path, DiskFile file, int position, int end) throws IOException {
         return new BatchScanner(path, file, position, end, true);
     }
@@ -83,8 +88,9 @@ final class BatchScanner {
     }
 
     /**
-     * A header states its batch's size twice, so one of the two survives a flipped bit. Searching for the next header instead could
-     * find one inside a payload.
+     * Tries to skip a batch with a corrupt header. A header stores the batch size twice, so one copy survives a bit
+     * flip. Searching for the next header instead would be unsafe, because a payload can contain bytes that look like a
+     * header.
      */
     private boolean tryStepOver() throws IOException {
         int damagedAt = position;
@@ -168,7 +174,7 @@ final class BatchScanner {
         return appendTimeMillis;
     }
 
-    /** The whole batch. Valid until the scanner moves on. */
+    /** Returns the bytes of the current batch. The buffer is valid only until the scanner advances. */
     ByteBuffer batch() throws IOException {
         if (position + batchSize > windowStart + window.limit()) {
             if (batchSize > window.capacity()) {
@@ -190,14 +196,14 @@ final class BatchScanner {
         load();
     }
 
-    /** Moves to the batch that holds an offset, or, where all batches end before it, to the end. */
+    /** Advances to the batch that contains an offset, or to the end if all batches precede the offset. */
     void seek(long offset) throws IOException {
         while (hasBatch() && batchNextOffset <= offset) {
             advance();
         }
     }
 
-    /** After a {@link #seek}: throws where the offset lies in a batch that was stepped over. */
+    /** Throws if the offset is in a corrupt batch that the preceding {@link #seek} skipped. */
     void requireNotSkipped(long offset) throws CorruptFileException {
         if (skipped != null && offset < batchBaseOffset) {
             throw skipped;

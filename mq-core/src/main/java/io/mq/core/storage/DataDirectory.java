@@ -18,35 +18,38 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The one directory in which a node keeps everything: locked by one process, stamped with the node's id and the
- * version of the formats in it.
+ * The directory in which a node stores all its data. It is locked by one process, and records the node id and the data
+ * format version.
  *
  * <table>
  * <caption>Layout</caption>
- * <tr><td>{@code lock}</td><td>held while a node runs</td></tr>
- * <tr><td>{@code node.properties}</td><td>the stamp: format, node-id, created</td></tr>
+ * <tr><td>{@code lock}</td><td>locked while a node runs</td></tr>
+ * <tr><td>{@code node.properties}</td><td>format version, node id and creation time</td></tr>
  * <tr><td>{@code journal/}</td><td>commands since the last checkpoint</td></tr>
- * <tr><td>{@code checkpoint/}</td><td>the checkpoint store's own</td></tr>
+ * <tr><td>{@code checkpoint/}</td><td>the checkpoint store's files</td></tr>
  * <tr><td>{@code shards/<shard>/topics/<name>-<id>/<partition>/}</td><td>segments</td></tr>
  * <tr><td>{@code shards/<shard>/<number>.last-*}</td><td>{@linkplain Watermark watermarks}</td></tr>
- * <tr><td>{@code raft/}</td><td>in a cluster: the replicated log, the engine's own</td></tr>
- * <tr><td>{@code incoming/}, {@code outgoing/}</td><td>in a cluster: a checkpoint on its way from or to another
- * node</td></tr>
- * <tr><td>{@code shards/<shard>/checkpoint}, {@code incoming/}, {@code outgoing/}</td><td>the same of shards but the
- * first</td></tr>
- * <tr><td>{@code security/}</td><td>what {@code mq secure} has made: settings, certificates</td></tr>
- * <tr><td>{@code runtime/}</td><td>what the application server unpacks; may be deleted while no node runs</td></tr>
+ * <tr><td>{@code raft/}</td><td>cluster only: the Raft logs, managed by Ratis</td></tr>
+ * <tr><td>{@code incoming/}, {@code outgoing/}</td><td>cluster only: snapshots being received or sent</td></tr>
+ * <tr><td>{@code shards/<shard>/checkpoint}, {@code incoming/}, {@code outgoing/}</td><td>as above, for shards other
+ * than shard 0</td></tr>
+ * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
+ * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
+ * runs</td></tr>
  * </table>
  */
 public final class DataDirectory implements Closeable {
 
-    /** The version of everything below; a change that an older mq could not read raises it. */
+    /** The format version of the data directory. Increment it for any change that an older mq could not read. */
     static final int FORMAT = 1;
 
     private static final String STAMP = "node.properties";
     private static final String LOCK = "lock";
 
-    /** What may lie in a directory that is not stamped yet: a start that was cut off, and what comes before the first. */
+    /**
+     * The entries allowed in a directory that has no {@code node.properties} yet. They are created before the first
+     * start, or left by an interrupted first start.
+     */
     private static final Set<String> BEFORE_STAMP = Set.of(LOCK, STAMP + ".tmp", "runtime", "security", "lost+found");
 
     private final Disk disk;
@@ -62,15 +65,15 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Locks a data directory, creating and stamping it where it is new.
+     * Locks a data directory, creating and initializing it if it is new.
      *
-     * @param newNodeId names the node at the first start
-     * @throws StartupException naming what stands in the way; nothing has changed then
+     * @param newNodeId supplies the node id at the first start
+     * @throws StartupException if the directory cannot be used; no stored data has changed in that case
      */
     public static DataDirectory open(Disk disk, Path root, Supplier<String> newNodeId, Instant now) {
         Closeable lock = null;
         try {
-            // Before the lock, which leaves a file behind: what is not ours stays as it is.
+            // Check before locking, so that no lock file is created in a directory that does not belong to mq.
             requireOurs(disk, root);
             disk.createDirectories(root);
             lock = disk.tryLock(root.resolve(LOCK))
@@ -106,9 +109,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * The node's id in a data directory that need not be open.
+     * Reads the node id from a data directory without locking the directory.
      *
-     * @throws StartupException where there is no such directory, or a newer mq wrote it
+     * @throws StartupException if the path is not a data directory, or was written by a newer version of mq
      */
     public static String nodeId(Disk disk, Path root) throws IOException {
         Path stamp = root.resolve(STAMP);
@@ -189,22 +192,25 @@ public final class DataDirectory implements Closeable {
         return root;
     }
 
-    /** Where a node of a cluster has its part of the replicated logs. */
+    /** Returns the directory that holds a cluster node's Raft logs. */
     public Path raft() {
         return raft(root);
     }
 
-    /** The same of a data directory that need not be open. */
+    /** Returns the Raft log directory under a data directory, which need not be open. */
     public static Path raft(Path root) {
         return root.resolve("raft");
     }
 
-    /** Where is what belongs to a shard; a node without a cluster has the first alone. */
+    /** Returns the paths of a shard's files. A single node has only shard 0. */
     public ShardDirectory shard(int shard) {
         return new ShardDirectory(disk, root, shard);
     }
 
-    /** Where the shards are that a data directory, which need not be open, has something of, in their order; the first always. */
+    /**
+     * Lists the shards found in a data directory, in ascending order. Always includes shard 0. The data directory need
+     * not be open.
+     */
     public static List<ShardDirectory> shards(Disk disk, Path root) throws IOException {
         return Stream.concat(
                         Stream.of("0"),
@@ -222,7 +228,7 @@ public final class DataDirectory implements Closeable {
         return disk;
     }
 
-    /** Bytes that may still be written. */
+    /** Returns the usable free space in bytes. */
     public long usableBytes() throws IOException {
         return disk.usableBytes(root);
     }

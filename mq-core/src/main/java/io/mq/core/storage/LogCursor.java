@@ -1,8 +1,8 @@
 package io.mq.core.storage;
 
 /**
- * A reader's place in a log: the next offset to read and, so that reading on needs no search, where its batch was last
- * found. Confined to its reader.
+ * A reader's position in a log. Holds the next offset to read, and caches the file position of that offset so that
+ * sequential reads need no index lookup. Not thread-safe.
  */
 public final class LogCursor {
 
@@ -10,10 +10,10 @@ public final class LogCursor {
 
     private long nextOffset;
 
-    /** The segment in which {@link #position} is a place; NO_HINT where the place is not known. */
+    /** The base offset of the segment that {@link #position} refers to, or {@code NO_HINT} if no position is cached. */
     private long segmentBase = NO_HINT;
 
-    /** Where the batch with {@link #nextOffset} starts. */
+    /** The file position of the batch that contains {@link #nextOffset}. */
     private int position;
 
     public LogCursor(long nextOffset) {
@@ -24,16 +24,16 @@ public final class LogCursor {
         return nextOffset;
     }
 
-    /** Goes to any offset. */
+    /** Moves to an offset, and discards the cached file position. */
     public void moveTo(long offset) {
         nextOffset = offset;
         segmentBase = NO_HINT;
     }
 
     /**
-     * Goes to an offset whose place is known from a slice that was read.
+     * Moves to an offset, and caches its file position, which is derived from a previously read slice.
      *
-     * @param bytesBefore the slice's bytes before the batch that holds the offset
+     * @param bytesBefore the number of bytes in the slice before the batch that contains the offset
      */
     public void moveTo(long offset, LogSlice slice, int bytesBefore) {
         nextOffset = offset;
@@ -41,7 +41,7 @@ public final class LogCursor {
         position = slice.position() + bytesBefore;
     }
 
-    /** Forgets the place, where there is something else by now. Answers whether one was known. */
+    /** Discards the cached file position, which may be stale. Returns whether a position was cached. */
     boolean forgetPlace() {
         boolean wasKnown = segmentBase != NO_HINT;
         segmentBase = NO_HINT;

@@ -9,23 +9,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks at a partition's segments one by one, reads every batch in them, and changes nothing. */
+/** Checks every batch in a partition's segments for corruption, without modifying any file. */
 public final class LogInspection {
 
-    /** Read between two looks at how far it is. */
+    /** The number of bytes verified per call to {@link LogSegment#verify}. */
     private static final int STEP_BYTES = 16 << 20;
 
     private LogInspection() {}
 
     /**
-     * What one segment holds.
+     * The result of inspecting one segment.
      *
-     * @param bytes of the file
-     * @param damage the first damaged place
+     * @param bytes the size of the file
+     * @param damage describes the first corruption found, if any
      */
     public record Report(Path file, long baseOffset, long bytes, Optional<String> damage) {}
 
-    /** @param directory of one partition */
+    /** Inspects all segments in a partition's directory. */
     public static List<Report> inspect(Disk disk, Path directory) throws IOException {
         List<Report> reports = new ArrayList<>();
         try (OpenFiles files = new OpenFiles(disk, 1)) {
@@ -38,7 +38,7 @@ public final class LogInspection {
         return reports;
     }
 
-    /** @param file one segment of the directory */
+    /** Inspects a single segment file in a partition's directory. */
     static Report inspect(Disk disk, Path directory, Path file) throws IOException {
         try (OpenFiles files = new OpenFiles(disk, 1)) {
             return inspect(files, directory, file);

@@ -3,14 +3,14 @@ package io.mq.core.storage;
 import io.mq.core.file.CorruptFileException;
 import java.io.IOException;
 
-/** A part of a log that can be given up as a whole: one segment. */
+/** A segment as seen by retention, which deletes only whole segments. */
 public final class LogPiece {
 
     private final LogSegment segment;
     private final long nextOffset;
     private final long bytes;
 
-    /** The segment behind this one; null behind the last one that holds something. */
+    /** The next segment, or null if this is the last non-empty segment. */
     private final LogSegment follower;
 
     private final long maxTimeMillis;
@@ -23,29 +23,32 @@ public final class LogPiece {
         this.maxTimeMillis = maxTimeMillis;
     }
 
-    /** The log's start if this piece, and all before it, are given up. */
+    /** Returns the offset at which the log would start if this segment and all earlier segments were deleted. */
     public long nextOffset() {
         return nextOffset;
     }
 
-    /** What giving it up frees. */
+    /** Returns the number of bytes that deleting this segment would free. */
     public long bytes() {
         return bytes;
     }
 
-    /** Whether all its records were appended before this time; may read from the disk. */
+    /** Returns whether all records in this segment were appended before the given time. May read from disk. */
     public boolean isOlderThan(long timeMillis) throws IOException {
         long next = follower == null ? maxTimeMillis : follower.firstAppendTime();
         return next < timeMillis && !hasRecordFrom(timeMillis);
     }
 
-    /** Where the clock went back, the next segment may begin with an older record than this one has. */
+    /**
+     * Returns whether this segment has a record appended at or after the given time. Checking the next segment's first
+     * timestamp is not enough, because the clock may have moved backwards.
+     */
     private boolean hasRecordFrom(long timeMillis) throws IOException {
         try {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
-            // Where the records cannot be asked, the next segment decides: this one would stay for ever otherwise.
-            // One that was replaced meanwhile can be asked the next time.
+            // If the segment is corrupt, rely on the next segment's timestamp, or retention would never delete it. If
+            // the file was merely replaced during the read, keep the segment until the next retention run.
             return segment.isReplaced();
         }
     }

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Brings a log's files to what a checkpoint and the replay after it say. What was written after the checkpoint stays until
- * the replay has found there what was placed; what is left then was never acknowledged.
+ * Recovers a log's files at startup, so that they match the checkpoint plus the journal replay. Data written after the
+ * checkpoint is kept during the replay, because the journal may refer to large batches in it. Any data that the replay
+ * does not account for was never acknowledged, and is truncated afterwards.
  *
- * <p>Confined to one thread.
+ * <p>Not thread-safe.
  */
 final class LogRecovery {
 
@@ -22,10 +23,10 @@ final class LogRecovery {
     private final Path directory;
     private final LogState checkpoint;
 
-    /** Segments that the checkpoint did not know of, by base offset. */
+    /** The base offsets of the segments that were created after the checkpoint. */
     private final Set<Long> leftovers = new HashSet<>();
 
-    /** Whether the active segment's file holds more than the checkpoint knew of. */
+    /** Whether the active segment's file is longer than the checkpoint recorded. */
     private boolean hasTail;
 
     LogRecovery(LogStorage storage, Path directory, LogState checkpoint) {
@@ -35,9 +36,9 @@ final class LogRecovery {
     }
 
     /**
-     * The segments as the checkpoint knew them.
+     * Opens the segments in the state that the checkpoint recorded.
      *
-     * @throws CorruptFileException where less is there than the checkpoint had forced
+     * @throws CorruptFileException if the active segment is shorter than the checkpoint recorded
      */
     LogSegment[] open() throws IOException {
         OpenFiles files = storage.files();
@@ -55,7 +56,7 @@ final class LogRecovery {
                 segments.add(LogSegment.sealed(files, directory, base, size));
             } else if (base > checkpoint.activeBase()) {
                 leftovers.add(base);
-                // Its indexes point to what may not come again.
+                // Delete the segment's indexes, because they may point to batches that the replay does not restore.
                 SegmentIndexes.sealed(files, directory, base).delete();
             }
         }
@@ -71,7 +72,7 @@ final class LogRecovery {
         return segments.toArray(LogSegment[]::new);
     }
 
-    /** Requires what the checkpoint had forced, and answers how many bytes there are. */
+    /** Returns the size of the active segment's file. Throws if the file is shorter than the checkpoint recorded. */
     private long requireForced(LogSegment active) throws IOException {
         long found = sizeOnDisk(active);
         if (found < active.size()) {
@@ -84,13 +85,12 @@ final class LogRecovery {
     }
 
     /**
-     * Gives up what the files hold beyond the replay.
+     * Truncates all data that neither the checkpoint nor the replay accounts for.
      *
-     * @param segments as the replay has left them
-     * @param start the first offset that may be read
-     * @return how many bytes were cut off
-     * @throws CorruptFileException where a segment that should be there is not: one may be missing only if the log's
-     *     start, which the replay has moved, lies behind it
+     * @param segments the log's segments after the replay
+     * @param start the log start offset after the replay
+     * @return the number of bytes removed
+     * @throws CorruptFileException if the segment that contains the log start offset is missing
      */
     long complete(LogSegment[] segments, long start) throws IOException {
         LogSegment oldest = segments[0];
@@ -118,7 +118,8 @@ final class LogRecovery {
             leftover.delete();
         }
         if (!leftovers.isEmpty()) {
-            // One that came back after a power cut might pass for a segment, once the log has grown beyond its offset.
+            // Make the deletions durable. A file that reappeared after a power failure could be mistaken for a valid
+            // segment once the log has grown past its base offset.
             storage.disk().forceDirectory(directory);
         }
         return cutBytes;

@@ -16,10 +16,10 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * One file of a partition's log, named by the offset of its first record, with its two indexes beside it. Batches
- * follow each other without gap or padding; the file's format is that of {@link RecordBatch}.
+ * A segment of a partition's log: a file named after its base offset, plus an offset index and a time index. The file
+ * is a sequence of batches in the {@link RecordBatch} format, without gaps or padding.
  *
- * <p>One thread writes; any number of threads read what {@link #size()} covers.
+ * <p>One thread writes. Any number of threads may read the first {@link #size()} bytes.
  */
 final class LogSegment {
 
@@ -30,31 +30,31 @@ final class LogSegment {
     private final Path file;
     private final long baseOffset;
 
-    /** Bytes that readers may read. Only grows. */
+    /** The number of bytes visible to readers. Never decreases. */
     private volatile int size;
 
-    /** Changed by the writer. Bytes in the file. Invariant: size <= written <= reserved. */
+    /** The number of bytes written to the file. Changed only by the writer. Invariant: size <= written <= reserved. */
     private volatile int written;
 
-    /** So many bytes of the file are on disk, if not more. */
+    /** A lower bound on the number of bytes that have been fsynced. */
     private volatile int forced;
 
-    /** Owned by the writer. Bytes that have been given a place, whether or not they are written yet. */
+    /** The number of bytes assigned to appended batches, whether or not written yet. Used only by the writer. */
     private int reserved;
 
-    /** Whether a power cut leaves the file its name. */
+    /** Whether the file's directory entry has been fsynced. */
     private volatile boolean isNameForced;
 
-    /** Owned by the writer. */
+    /** Whether the segment is closed to further appends. Used only by the writer. */
     private boolean isSealed;
 
-    /** Whether another file is about to come, or has come, in this one's place, with other positions. */
+    /** Whether a rewritten file, with different batch positions, has replaced this file or is about to. */
     private volatile boolean isReplaced;
 
-    /** Whether its batches are sealed; null while nobody has looked. */
+    /** Whether the segment's batches are encrypted, or null if that has not been checked yet. */
     private volatile Boolean isEncrypted;
 
-    /** The indexes while the segment grows; null when it is complete, so that an old segment costs next to no memory. */
+    /** The indexes of an active segment. Null once the segment is complete, so that old segments use little memory. */
     private volatile SegmentIndexes growing;
 
     private LogSegment(OpenFiles files, Path directory, long baseOffset, int size, SegmentIndexes growing) {
@@ -65,40 +65,40 @@ final class LogSegment {
         this.size = size;
         this.written = size;
         this.reserved = size;
-        // What a checkpoint knows of is forced, its name included.
+        // A checkpoint has already fsynced the existing bytes and the file's directory entry.
         this.forced = size;
         this.isNameForced = size > 0;
         this.growing = growing;
     }
 
-    /** A segment that has no file yet. */
+    /** Creates an empty segment. Its file is created by the first write. */
     static LogSegment create(OpenFiles files, Path directory, long baseOffset, long maxTime) {
         return active(files, directory, baseOffset, 0, baseOffset, maxTime);
     }
 
     /**
-     * The segment that is being written.
+     * Opens the active segment, to which batches are appended.
      *
-     * @param size bytes that it holds
-     * @param endOffset the offset after its last record
-     * @param maxTime no record up to here is younger
+     * @param size the number of bytes in the segment
+     * @param endOffset the offset after the segment's last record
+     * @param maxTime the latest append time of any record in the log so far
      */
     static LogSegment active(OpenFiles files, Path directory, long baseOffset, int size, long endOffset, long maxTime) {
         SegmentIndexes indexes = SegmentIndexes.growing(files, directory, baseOffset, size, endOffset, maxTime);
         return new LogSegment(files, directory, baseOffset, size, indexes);
     }
 
-    /** A segment to which nothing is added any more. */
+    /** Opens a complete segment, which accepts no more appends. */
     static LogSegment sealed(OpenFiles files, Path directory, long baseOffset, int size) {
         return new LogSegment(files, directory, baseOffset, size, null);
     }
 
-    /** A file of the segment that begins with an offset. */
+    /** Returns the path of a segment's log, index or temporary file, depending on the suffix. */
     static Path fileOf(Path directory, long baseOffset, String suffix) {
         return directory.resolve(NumberedFile.name(baseOffset, suffix));
     }
 
-    /** The file of the segment that begins with an offset. */
+    /** Returns the path of the log file of the segment with the given base offset. */
     static Path logFile(Path directory, long baseOffset) {
         return fileOf(directory, baseOffset, LOG_SUFFIX);
     }
@@ -123,13 +123,13 @@ final class LogSegment {
         return reserved;
     }
 
-    /** Gives a stamped batch its place and notes it in the indexes, where one is due. */
+    /** Reserves file space for a batch whose offsets have been assigned, and updates the indexes. */
     void reserve(RecordBatch batch) {
         growing.add(reserved, batch.baseOffset(), batch.appendTimeMillis());
         reserved += batch.sizeInBytes();
     }
 
-    /** Writes batches that were reserved, in their order; readers do not see them before {@link #show}. */
+    /** Writes previously reserved batches, in order. Readers do not see them until {@link #show} is called. */
     void write(List<RecordBatch> batches, ByteBuffer gather) throws IOException {
         try (OpenFiles.Lease lease = files.acquireOrCreate(file)) {
             lease.markDirty();
@@ -150,7 +150,7 @@ final class LogSegment {
         }
     }
 
-    /** Shows readers what is written. */
+    /** Makes all written batches visible to readers. */
     void show() throws IOException {
         size = written;
         growing.flushIfMany();
@@ -164,7 +164,7 @@ final class LogSegment {
         return bytes;
     }
 
-    /** Puts the segment on disk, and what its indexes collected into their files. */
+    /** Writes pending index entries to the index files, and fsyncs the log file. */
     void force() throws IOException {
         SegmentIndexes indexes = growing;
         if (indexes != null) {
@@ -173,7 +173,7 @@ final class LogSegment {
         forceBatches();
     }
 
-    /** Puts what is written on disk; the file's name only if {@link #isNameForced}. */
+    /** Fsyncs the log file if it has new data. The caller must fsync the directory unless {@link #isNameForced}. */
     void forceBatches() throws IOException {
         int end = written;
         if (end == forced) {
@@ -189,12 +189,12 @@ final class LogSegment {
         return isNameForced;
     }
 
-    /** Notes that the directory was forced after the file was created. */
+    /** Records that the file's directory entry has been fsynced. */
     void nameForced() {
         isNameForced = true;
     }
 
-    /** Says that nothing more will be reserved. */
+    /** Closes the segment to further appends. */
     void seal() throws IOException {
         isSealed = true;
         closeIndexesIfComplete();
@@ -208,12 +208,13 @@ final class LogSegment {
     }
 
     /**
-     * Reads whole batches, each checked, starting with the one that holds the cursor's offset and ending before a damaged one.
+     * Reads and verifies whole batches, starting with the batch that contains the cursor's offset. Stops before the
+     * first corrupt batch.
      *
-     * @param bytesMax what to stay below, except that the first batch is always read
-     * @param buffers gives an empty buffer of a size, for the slice to be in
-     * @return the batches; empty where the segment ends before the cursor
-     * @throws CorruptFileException where the first batch is damaged or missing
+     * @param bytesMax the maximum number of bytes to read; the first batch is returned even if it is larger
+     * @param buffers allocates an empty buffer of the given size for the result
+     * @return the batches, or an empty slice if the segment ends before the cursor
+     * @throws CorruptFileException if the first batch is corrupt or missing
      */
     LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers) throws IOException {
         int end = size;
@@ -243,10 +244,11 @@ final class LogSegment {
     }
 
     /**
-     * Reads the batch that an earlier process placed where the next one goes.
+     * Reads, during recovery, a large batch that was written directly to this segment before the restart. The batch is
+     * expected at the next append position.
      *
-     * @param header what the journal has of it
-     * @throws CorruptFileException where it is not there
+     * @param header the batch header that the journal recorded
+     * @throws CorruptFileException if the batch is missing, is corrupt or has a different header
      */
     RecordBatch readPlaced(ByteBuffer header) throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
@@ -270,7 +272,7 @@ final class LogSegment {
             if (at > 0 && (rest < RecordBatch.HEADER_BYTES || length > rest)) {
                 break;
             }
-            // A length that cannot be makes the check fail on what is there instead.
+            // If the length is invalid, pass all remaining bytes to check(), which then reports the corruption.
             int bounded = length < 0 || length > rest ? rest : length;
             try {
                 batches.add(check(bytes.slice(at, bounded), position + at, expected));
@@ -278,7 +280,7 @@ final class LogSegment {
                 if (batches.isEmpty()) {
                     throw e;
                 }
-                // The read that begins at this batch reports it.
+                // Return the intact batches. The next read starts at the corrupt batch and reports it.
                 break;
             }
             expected = batches.get(batches.size() - 1).nextOffset();
@@ -287,7 +289,7 @@ final class LogSegment {
         return batches;
     }
 
-    /** @param wantedOffset an offset that the batch must hold */
+    /** Verifies that a batch is intact and contains {@code wantedOffset}. */
     private RecordBatch check(ByteBuffer bytes, int position, long wantedOffset) throws CorruptFileException {
         RecordBatch batch = RecordBatch.wrap(bytes);
         Optional<String> damage = batch.damage();
@@ -304,7 +306,7 @@ final class LogSegment {
         return batch;
     }
 
-    /** Fills a buffer. */
+    /** Fills a buffer from a file position. Throws if the file ends too early. */
     private ByteBuffer readAt(OpenFiles.Lease lease, int position, ByteBuffer bytes) throws IOException {
         lease.file().readFully(bytes, position);
         if (bytes.hasRemaining()) {
@@ -316,7 +318,7 @@ final class LogSegment {
         return bytes.flip();
     }
 
-    /** Where the batch that holds {@code offset} starts; {@code end} where there is none. */
+    /** Returns the file position of the batch that contains {@code offset}, or {@code end} if no batch does. */
     private int find(OpenFiles.Lease lease, long offset, int end) throws IOException {
         BatchScanner scanner = scannerBefore(lease, offset, end);
         scanner.seek(offset);
@@ -324,7 +326,7 @@ final class LogSegment {
         return scanner.position();
     }
 
-    /** A scanner that stands at or before the batch that holds {@code offset}. */
+    /** Returns a scanner positioned at or before the batch that contains {@code offset}. */
     private BatchScanner scannerBefore(OpenFiles.Lease lease, long offset, int end) throws IOException {
         return BatchScanner.tolerant(file, lease.file(), indexes(lease).positionBefore(offset), end);
     }
@@ -354,9 +356,7 @@ final class LogSegment {
     }
 
     /**
-     * The first offset in this segment that was appended at {@code timeMillis} or later.
-     *
-     * @return -1 where all are older
+     * Returns the first offset appended at or after {@code timeMillis}, or -1 if all records in this segment are older.
      */
     long offsetAtTime(long timeMillis) throws IOException {
         int end = size;
@@ -373,17 +373,20 @@ final class LogSegment {
         }
     }
 
-    /** When the record of an offset was appended; empty where this segment ends before it. */
+    /** Returns the append time of the record at an offset, or empty if this segment ends before the offset. */
     OptionalLong findAppendTime(long offset) throws IOException {
         return findInHeader(offset, BatchScanner::appendTimeMillis);
     }
 
-    /** The offset after the batch that holds an offset, damaged or not; empty where this segment ends before it. */
+    /**
+     * Returns the end offset (exclusive) of the batch that contains an offset, even if that batch is corrupt. Returns
+     * empty if this segment ends before the offset.
+     */
     OptionalLong findBatchEnd(long offset) throws IOException {
         return findInHeader(offset, at -> offset < at.batchBaseOffset() ? at.batchBaseOffset() : at.batchNextOffset());
     }
 
-    /** Asks the header of the batch that holds an offset or, where that header is damaged, the next one. */
+    /** Reads a header field of the batch that contains an offset. If that header is corrupt, uses the next batch. */
     private OptionalLong findInHeader(long offset, ToLongFunction<BatchScanner> field) throws IOException {
         int end = size;
         try (OpenFiles.Lease lease = files.acquire(file)) {
@@ -393,7 +396,7 @@ final class LogSegment {
         }
     }
 
-    /** When the first record of this segment was appended. */
+    /** Returns the append time of this segment's first record. */
     long firstAppendTime() throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             return BatchScanner.tolerant(file, lease.file(), 0, size).appendTimeMillis();
@@ -401,10 +404,10 @@ final class LogSegment {
     }
 
     /**
-     * Checks the batches that start in the {@code bytesMax} bytes after a batch's start, at least one.
+     * Verifies the batches that start within {@code bytesMax} bytes of the batch at file position {@code from}.
      *
-     * @return where to go on; {@link #size()} when all is checked
-     * @throws CorruptFileException for the first damaged one
+     * @return the file position of the next batch to verify, or {@link #size()} if no batches remain
+     * @throws CorruptFileException at the first corrupt batch
      */
     int verify(int from, int bytesMax) throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
@@ -417,7 +420,7 @@ final class LogSegment {
         }
     }
 
-    /** Cuts off what lies behind the bytes that have been given a place, and what the indexes say of it. */
+    /** Truncates the file to the reserved size, and drops the index entries that point into the removed data. */
     void cutBack() throws IOException {
         if (!files.disk().exists(file) || files.disk().size(file) <= reserved) {
             return;
@@ -431,7 +434,10 @@ final class LogSegment {
         }
     }
 
-    /** Whether its batches are sealed, which the first one tells for all. There must be one. */
+    /**
+     * Returns whether the segment's batches are encrypted. Checks only the first batch, because a segment never mixes
+     * encrypted and plaintext batches. The segment must not be empty.
+     */
     boolean isEncrypted() throws IOException {
         Boolean known = isEncrypted;
         if (known == null) {
@@ -448,14 +454,17 @@ final class LogSegment {
         return isReplaced;
     }
 
-    /** From now on nobody writes indexes for this file: they would be taken for those of the one that comes. */
+    /** Deletes the indexes and prevents them from being rebuilt, because they would not match the replacement file. */
     synchronized void beginReplacement() throws IOException {
         isReplaced = true;
         SegmentIndexes.sealed(files, directory, baseOffset).delete();
         files.disk().forceDirectory(directory);
     }
 
-    /** Puts another file in the place of this one; readers that have this one open go on with it. */
+    /**
+     * Renames another file over this segment's file, and returns the new segment. Reads in progress continue on the old
+     * file.
+     */
     LogSegment replaceBy(Path other, int otherSize) throws IOException {
         files.disk().rename(other, file);
         files.forget(file);

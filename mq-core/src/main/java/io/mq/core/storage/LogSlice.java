@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Whole batches, checked, as they follow each other in a log.
+ * A run of consecutive, verified batches that were read from a log.
  *
- * @param segmentBase the segment that they were read from
- * @param position where the first one starts in it
- * @param bytes of all batches, one after the other
+ * @param segmentBase the base offset of the segment that holds the batches
+ * @param position the file position of the first batch
+ * @param bytes the concatenated bytes of all the batches
  */
 public record LogSlice(long segmentBase, int position, List<RecordBatch> batches, ByteBuffer bytes) {
 
@@ -27,7 +27,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return largest;
     }
 
-    /** The first so many batches. */
+    /** Returns a slice with only the first {@code count} batches. */
     public LogSlice first(int count) {
         if (count == batches.size()) {
             return this;
@@ -36,7 +36,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return new LogSlice(segmentBase, position, first, bytes.slice(0, sizeOf(first)));
     }
 
-    /** The same batches as they were before they were sealed: the place stays that of what is stored. */
+    /** Returns a slice that holds the decrypted form of these batches, but keeps the stored segment and position. */
     public LogSlice opened(List<RecordBatch> opened, ByteBuffer openedBytes) {
         return new LogSlice(segmentBase, position, opened, openedBytes);
     }
@@ -49,7 +49,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return size;
     }
 
-    /** The offset after the last record; there must be one. */
+    /** Returns the offset after the last record. The slice must not be empty. */
     public long nextOffset() {
         return batches.get(batches.size() - 1).nextOffset();
     }
@@ -58,7 +58,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return bytes.remaining();
     }
 
-    /** Bytes of the batches that end at or before an offset. */
+    /** Returns the total size of the batches whose records all precede an offset. */
     public int bytesBefore(long offset) {
         int before = 0;
         for (RecordBatch batch : batches) {

@@ -1,13 +1,13 @@
 package io.mq.core.storage;
 
 /**
- * What a checkpoint keeps of a log, and what its recovery cuts the files back to.
+ * The state of a log as saved in a checkpoint. Recovery starts from this state.
  *
- * @param start the first offset that may be read
+ * @param start the first readable offset
  * @param end the next offset to be assigned
- * @param activeBase base offset of the segment that was written last
- * @param activeBytes bytes in that segment
- * @param maxTimeMillis the highest append time of all records so far; 0 before the first
+ * @param activeBase the base offset of the active segment
+ * @param activeBytes the size of the active segment
+ * @param maxTimeMillis the latest append time of any record so far, or 0 if nothing has been appended
  */
 public record LogState(long start, long end, long activeBase, int activeBytes, long maxTimeMillis) {
 

@@ -4,17 +4,17 @@ import io.mq.core.file.Disk;
 import java.nio.ByteBuffer;
 
 /**
- * What all logs of a node share. The gather buffer and the tails belong to the one thread that appends and reveals.
+ * The resources that partition logs share. Only the state machine thread may use the write buffer and the tail cache.
  *
- * @param gather where small batches are put together for one write
- * @param tails the newest batches
+ * @param gather the buffer in which small batches are combined into one write
+ * @param tails the cache of the newest batches
  */
 public record LogStorage(OpenFiles files, ByteBuffer gather, TailCache tails) {
 
-    /** Enough that the system call costs little beside the copy. */
+    /** Large enough that the cost of the system call is small compared with the cost of copying. */
     private static final int GATHER_BYTES = 256 << 10;
 
-    /** @param tailBytesMax how much of the newest batches is kept in memory */
+    /** @param tailBytesMax the capacity of the in-memory cache of the newest batches */
     public static LogStorage on(Disk disk, int openFilesMax, long tailBytesMax) {
         return new LogStorage(
                 new OpenFiles(disk, openFilesMax),

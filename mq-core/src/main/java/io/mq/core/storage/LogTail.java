@@ -10,15 +10,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 
 /**
- * The newest batches of one log as they are in memory, for readers at its end. There may be gaps: what is not here is
- * read from the file. One thread adds and removes, by way of {@link TailCache}; any thread reads.
+ * The newest batches of one log, cached in memory for readers that have caught up. The cache may have gaps, and missing
+ * batches are read from the segment file. One thread adds and evicts batches, through {@link TailCache}. Any thread may
+ * read.
  */
 final class LogTail {
 
-    /** By base offset. */
+    /** The cached batches, by base offset. */
     private final ConcurrentNavigableMap<Long, Placed> batches = new ConcurrentSkipListMap<>();
 
-    /** A batch, and where its segment has it. */
+    /** A cached batch and its location in a segment. */
     record Placed(RecordBatch batch, long segmentBase, int position) {
 
         private boolean isFollowedBy(Placed next) {
@@ -35,9 +36,9 @@ final class LogTail {
     }
 
     /**
-     * Reads what {@link LogSegment#read} would read, as far as it is here, and checks it alike.
+     * Reads and verifies batches like {@link LogSegment#read}, but only from the cache.
      *
-     * @return empty where the batch with this offset is not here, or is not sound any more
+     * @return an empty slice if the batch with this offset is not cached, or if a cached batch is corrupt
      */
     LogSlice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
         Map.Entry<Long, Placed> first = batches.floorEntry(offset);
@@ -52,7 +53,9 @@ final class LogTail {
         return new LogSlice(start.segmentBase, start.position, run, bytesOf(run, buffers));
     }
 
-    /** What follows may be removed meanwhile, and then ends the run. */
+    /**
+     * Collects adjacent batches, beginning with {@code start}. Stops at a gap, such as a concurrently evicted batch.
+     */
     private List<RecordBatch> runFrom(Placed start, int bytesMax) {
         List<RecordBatch> run = new ArrayList<>();
         run.add(start.batch);

@@ -1,6 +1,6 @@
 package io.mq.core.storage;
 
-/** An offset was asked for that the log does not have, or no longer has. */
+/** Thrown when a requested offset is before the start of the log or beyond its end. */
 public final class OffsetOutOfRangeException extends Exception {
 
     private final long start;
@@ -12,12 +12,12 @@ public final class OffsetOutOfRangeException extends Exception {
         this.end = end;
     }
 
-    /** The first offset that the log has. */
+    /** Returns the first offset in the log. */
     public long start() {
         return start;
     }
 
-    /** The offset that the log will assign next. */
+    /** Returns the offset after the last readable record. */
     public long end() {
         return end;
     }

@@ -6,13 +6,18 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A set of offsets that forgets its shortest ranges to stay small. Safe for use by any thread. */
+/**
+ * A set of offsets, stored as a bounded number of ranges. When there are too many, the shortest range is dropped.
+ * Thread-safe.
+ */
 public final class OffsetRanges {
 
-    /** Every log has a set. One range grows at the log's end, and one for each reader that is behind. */
+    /** Kept small, because every log has such a set. A log needs one range at its end, and one per lagging reader. */
     private static final int RANGES_MAX = 8;
 
-    /** Guarded by {@code this}. From the first offset of each range to the offset after it; no two touch. */
+    /**
+     * Maps the first offset of each range to its exclusive end. Ranges never overlap or touch. Guarded by {@code this}.
+     */
     private final NavigableMap<Long, Long> ends = new TreeMap<>();
 
     public synchronized void add(long fromInclusive, long toExclusive) {
@@ -24,7 +29,7 @@ public final class OffsetRanges {
         }
         ends.merge(from, to, Math::max);
         if (ends.size() > RANGES_MAX) {
-            // The range that was added to may be about to grow, however short it is.
+            // Drop the shortest range, but never the range just added to, because that range is likely to keep growing.
             ends.remove(Collections.min(
                             ends.entrySet(),
                             Comparator.comparingLong(range ->

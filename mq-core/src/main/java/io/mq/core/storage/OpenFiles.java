@@ -12,18 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * Keeps the most recently used files open, so that any number of partitions gets by with a bounded number of file
- * descriptors. A file that was written is forced before it is closed: an error of a later write-back would reach nobody
- * through a closed descriptor.
+ * An LRU cache of open files, which bounds the number of file descriptors for any number of partitions. A modified file
+ * is fsynced before it is evicted, because a write-back error could go unreported once the descriptor is closed.
  *
- * <p>Safe for use by any thread. Files in use are never closed, so the bound may be exceeded by their number.
+ * <p>Thread-safe. Files in use are never evicted, so the cache can exceed its limit by the number of such files.
  */
 public final class OpenFiles implements Closeable {
 
     private final Disk disk;
     private final int openMax;
 
-    /** Guarded by {@code this}; least recently used first. */
+    /** The open files, least recently used first. Guarded by {@code this}. */
     private final LinkedHashMap<Path, Lease> open = new LinkedHashMap<>(16, 0.75f, true);
 
     private volatile IOException failedForce;
@@ -38,8 +37,8 @@ public final class OpenFiles implements Closeable {
     }
 
     /**
-     * Throws if any force has ever failed, whoever saw it: the system reports a lost write once, and a later force of
-     * the same file succeeds without having written anything.
+     * Throws if an fsync of any file has ever failed, on any thread. The operating system reports a lost write only
+     * once, so a later fsync of the same file can succeed even though the data is lost.
      */
     void requireNoFailedForce() throws IOException {
         if (failedForce != null) {
@@ -47,16 +46,19 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    /** A file in use. Closing gives it back. */
+    /** A reference-counted handle to an open file. {@link #close} releases one reference. */
     final class Lease implements Closeable {
 
         private final Path path;
         private final DiskFile file;
 
-        /** Guarded by the enclosing object. */
+        /** The reference count. Guarded by the enclosing {@link OpenFiles}. */
         private int users;
 
-        /** Guarded by the enclosing object. Out of the cache; the last user closes the file. */
+        /**
+         * Whether the file was removed from the cache, so that its last user must close it. Guarded by the enclosing
+         * {@link OpenFiles}.
+         */
         private boolean isEvicted;
 
         private volatile boolean isDirty;
@@ -70,17 +72,17 @@ public final class OpenFiles implements Closeable {
             return file;
         }
 
-        /** Call before writing: the file must not be closed unforced. */
+        /** Marks the file as needing an fsync before it is evicted. Call this before writing. */
         void markDirty() {
             isDirty = true;
         }
 
         /**
-         * One at a time: the system reports a lost write to one of those who wait for it, and the other must find it in
-         * {@link #requireNoFailedForce}.
+         * Fsyncs the file. Calls are serialized, because the operating system reports a lost write to only one of
+         * several concurrent callers. The others must see that failure in {@link #requireNoFailedForce}.
          */
         synchronized void force() throws IOException {
-            // Cleared first: a write that comes in between makes the file dirty again.
+            // Clear the flag before the fsync, so that a concurrent write marks the file dirty again.
             isDirty = false;
             try {
                 file.force();
@@ -101,7 +103,7 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    /** @throws NoSuchFileException where there is no such file */
+    /** Returns a handle to an existing file. Throws {@link NoSuchFileException} if the file is missing. */
     Lease acquire(Path path) throws IOException {
         return acquire(path, false);
     }
@@ -126,7 +128,10 @@ public final class OpenFiles implements Closeable {
         return lease;
     }
 
-    /** Guarded by {@code this}. */
+    /**
+     * Removes unused files beyond the limit, and returns them for closing. The caller must hold the lock on
+     * {@code this}.
+     */
     private List<Lease> evictSurplus() {
         if (open.size() <= openMax) {
             return List.of();
@@ -155,7 +160,7 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    /** Closes a file that is about to be deleted, as soon as nobody uses it any more. */
+    /** Removes a file that is about to be deleted from the cache. The file is closed once it is no longer in use. */
     void forget(Path path) throws IOException {
         Lease lease;
         boolean isUnused;
@@ -193,7 +198,7 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    /** How many files are open; for figures and tests. */
+    /** Returns the number of open files, for metrics and tests. */
     public synchronized int count() {
         return open.size();
     }

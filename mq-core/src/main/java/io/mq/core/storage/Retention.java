@@ -5,24 +5,27 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Which part of a log is kept. Works on whole segments, so that more than asked may stay, never less. */
+/**
+ * Applies a log's retention limits. Only whole segments are deleted, so the log may keep more than the limits require,
+ * but never less.
+ */
 public final class Retention {
 
     private Retention() {}
 
     /**
-     * The offset up to which a log may be given up.
+     * Computes the new log start offset.
      *
-     * @param retention the age that is kept
-     * @param retentionBytes the size that is kept
-     * @return the present start where nothing may go
+     * @param retention how long records are kept
+     * @param retentionBytes how many bytes are kept
+     * @return the offset before which records may be deleted; the current start offset if nothing may be deleted
      */
     public static long newStart(SegmentLog log, Duration retention, long retentionBytes, Instant now)
             throws IOException {
         long oldestMillis = now.minus(retention).toEpochMilli();
         long newStart = log.start();
         List<LogPiece> pieces = log.pieces();
-        // Not all that is on disk: what was given up before may wait there for a checkpoint.
+        // Count only live segments. Expired segments may still be on disk until the next checkpoint.
         long bytes = pieces.stream().mapToLong(LogPiece::bytes).sum();
         for (LogPiece piece : pieces) {
             boolean isSurplus = bytes - piece.bytes() >= retentionBytes;

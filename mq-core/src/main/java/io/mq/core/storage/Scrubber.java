@@ -8,34 +8,34 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reads what is stored, slowly and from time to time, and checks it, so that a decaying disk is noticed while there still
- * is a copy. A damaged segment is reported once per pass.
+ * Verifies all stored segments in small steps, so that disk corruption is detected while an intact copy still exists. A
+ * corrupt segment is reported once per pass over the data.
  *
- * <p>Confined to one thread.
+ * <p>Not thread-safe.
  */
 public final class Scrubber {
 
     private final Supplier<List<SegmentLog>> logs;
     private final Consumer<IOException> onDamage;
 
-    /** Null between two passes. */
+    /** The logs that the current pass has not reached yet, or null between passes. */
     private Iterator<SegmentLog> remainingLogs;
 
     private Iterator<LogSegment> remainingSegments = List.<LogSegment>of().iterator();
 
-    /** The segment being read; null between two. */
+    /** The segment being verified, or null between segments. */
     private LogSegment segment;
 
     private int position;
     private long passes;
 
-    /** @param onDamage told of what fails its check and of what cannot be read at all */
+    /** @param onDamage called for each segment that is corrupt or unreadable */
     public Scrubber(Supplier<List<SegmentLog>> logs, Consumer<IOException> onDamage) {
         this.logs = logs;
         this.onDamage = onDamage;
     }
 
-    /** Checks about this many bytes more, or to the end of the pass. */
+    /** Verifies about {@code bytesMax} more bytes, or fewer if the pass ends first. */
     public void advance(long bytesMax) {
         long budget = bytesMax;
         while (budget > 0) {
@@ -47,12 +47,12 @@ public final class Scrubber {
         }
     }
 
-    /** Whether the next one to be checked is the first of all. */
+    /** Returns whether the next call to {@link #advance} starts a new pass. */
     public boolean isBetweenPasses() {
         return remainingLogs == null;
     }
 
-    /** How often everything was read. */
+    /** Returns the number of completed passes. */
     public long passes() {
         return passes;
     }
@@ -73,7 +73,7 @@ public final class Scrubber {
         return true;
     }
 
-    /** Answers how many bytes it took, at least one. */
+    /** Verifies the next part of the current segment. Returns the number of bytes verified, but at least 1. */
     private int verifySome(int bytesMax) {
         int from = position;
         boolean isDone;
@@ -81,7 +81,7 @@ public final class Scrubber {
             position = segment.size() == 0 ? 0 : segment.verify(from, bytesMax);
             isDone = position >= segment.size();
         } catch (NoSuchFileException e) {
-            // Given up by retention meanwhile.
+            // Retention has deleted the segment in the meantime.
             isDone = true;
         } catch (IOException e) {
             if (!segment.isReplaced()) {

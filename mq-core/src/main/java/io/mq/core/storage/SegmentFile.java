@@ -9,16 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A piece of a log that a checkpoint has forced, to be copied.
+ * A segment file that is copied to another node as part of a snapshot.
  *
- * @param bytes that belong to the checkpoint; the file may hold more by now
+ * @param bytes the length that the checkpoint covers; the file may have grown since
  */
 public record SegmentFile(Path file, long bytes) {
 
     /**
-     * All that a log needs to be opened elsewhere as a checkpoint knew it, but for its indexes, which are made anew.
+     * Lists the segment files that another node needs to open a log at a checkpoint. Index files are left out, because
+     * they can be rebuilt.
      *
-     * @param directory of the partition
+     * @param directory the partition's directory
      */
     public static List<SegmentFile> of(Disk disk, Path directory, LogState checkpoint) throws IOException {
         List<SegmentFile> files = new ArrayList<>();
@@ -27,7 +28,7 @@ public record SegmentFile(Path file, long bytes) {
                 continue;
             }
             if (NumberedFile.numberOf(file) <= checkpoint.start()) {
-                // Those before it have been given up.
+                // All earlier segments end before the log start offset, so they are not needed.
                 files.clear();
             }
             if (NumberedFile.numberOf(file) < checkpoint.activeBase()) {
@@ -42,9 +43,9 @@ public record SegmentFile(Path file, long bytes) {
     }
 
     /**
-     * Reads every batch of a copied segment.
+     * Verifies every batch of a copied segment.
      *
-     * @throws CorruptFileException for the first that is damaged
+     * @throws CorruptFileException at the first corrupt batch
      */
     public static void verify(Disk disk, Path file) throws IOException {
         LogInspection.Report report = LogInspection.inspect(disk, file.getParent(), file);

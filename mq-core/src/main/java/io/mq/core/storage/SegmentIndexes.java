@@ -4,26 +4,30 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The two indexes of one segment: positions by offset, offsets by time. One thread adds; any number look up.
+ * The two indexes of a segment. The offset index maps offsets to file positions, and the time index maps append times
+ * to offsets. One thread adds entries, and any thread may search.
  */
 final class SegmentIndexes {
 
     private static final String OFFSETS_SUFFIX = ".index";
     private static final String TIMES_SUFFIX = ".timeindex";
 
-    /** A search reads at most about this much beyond what the index knows. */
+    /** The minimum distance between indexed batches. A lookup scans about this many bytes of the segment at most. */
     private static final int INTERVAL_BYTES = 16 << 10;
 
     private final SparseIndex offsets;
     private final SparseIndex times;
 
-    /** Owned by the writer. Position of the last batch that has an entry. */
+    /** The file position of the last indexed batch. Used only by the writer. */
     private int lastPosition = -INTERVAL_BYTES;
 
-    /** Owned by the writer. The highest time of all batches so far: clocks may go back, keys may not. */
+    /**
+     * The latest append time so far. Used as the time index key, because keys must ascend even if the clock moves
+     * backwards. Used only by the writer.
+     */
     private long maxTime;
 
-    /** Owned by the writer. */
+    /** The last key added to the time index. Used only by the writer. */
     private long lastTimeKey;
 
     private SegmentIndexes(
@@ -34,18 +38,18 @@ final class SegmentIndexes {
         this.lastTimeKey = maxTime;
     }
 
-    /** Indexes of a segment whose size, end offset and highest time are known; entries beyond them are not believed. */
+    /** Opens the indexes of an active segment. Stored entries beyond its size or end offset are discarded. */
     static SegmentIndexes growing(
             OpenFiles files, Path directory, long segmentBase, int size, long endOffset, long maxTime) {
         return new SegmentIndexes(files, directory, segmentBase, size, endOffset, maxTime);
     }
 
-    /** Indexes of a segment to which nothing is added any more. */
+    /** Opens the indexes of a complete segment, which accepts no more appends. */
     static SegmentIndexes sealed(OpenFiles files, Path directory, long segmentBase) {
         return new SegmentIndexes(files, directory, segmentBase, Integer.MAX_VALUE, Long.MAX_VALUE, 0);
     }
 
-    /** Notes a batch, and gives it entries where they are due. */
+    /** Records an appended batch. Adds index entries if the batch is far enough from the last indexed batch. */
     void add(int position, long baseOffset, long appendTimeMillis) {
         maxTime = Math.max(maxTime, appendTimeMillis);
         if (position - lastPosition < INTERVAL_BYTES) {
@@ -59,14 +63,17 @@ final class SegmentIndexes {
         }
     }
 
-    /** Where a batch starts that is not behind the one that holds {@code offset}. */
+    /** Returns the file position of a batch at or before the batch that contains {@code offset}. */
     int positionBefore(long offset) throws IOException {
         return (int) offsets.floor(offset, 0);
     }
 
-    /** An offset up to which all records were appended before {@code timeMillis}; {@code otherwise} where none is known. */
+    /**
+     * Returns an offset up to which all records are older than {@code timeMillis}, or {@code otherwise} if the index
+     * has no such offset.
+     */
     long offsetBefore(long timeMillis, long otherwise) throws IOException {
-        // Times need not ascend, but the keys are running maxima.
+        // Append times can move backwards, but each key is the maximum time so far, so the keys are sorted.
         return times.floor(timeMillis - 1, otherwise);
     }
 
@@ -80,7 +87,7 @@ final class SegmentIndexes {
         times.flush();
     }
 
-    /** Drops what points past what the segment held when it was opened. */
+    /** Drops the entries that point beyond the end that the segment had when it was opened. */
     void cutBack() throws IOException {
         offsets.cutBack();
         times.cutBack();

@@ -6,16 +6,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The segments of one log, ascending, never none; the last is the active one.
+ * The segments of a log, in offset order. The list is never empty, and its last segment is the active segment.
  *
- * <p>Any thread may read and change it. What {@link #all} answers stays as it was.
+ * <p>Thread-safe. The list is copy-on-write, so an array returned by {@link #all} never changes.
  */
 final class SegmentList {
 
-    /** Replaced as a whole, under {@code this}. */
+    /** Copy-on-write: replaced only while holding the lock on {@code this}. */
     private volatile LogSegment[] segments;
 
-    /** Guarded by {@code this}. Whether the files belong to nobody any more, or to another log of the same name. */
+    /**
+     * Whether the log has been deleted. Its file paths may since have been reused by a new log. Guarded by
+     * {@code this}.
+     */
     private boolean isDeleted;
 
     SegmentList(LogSegment[] segments) {
@@ -31,7 +34,7 @@ final class SegmentList {
         return all[all.length - 1];
     }
 
-    /** The segment that has an offset, if any of them has it. */
+    /** Returns the last segment that starts at or before an offset, or the first segment if all start later. */
     LogSegment with(long offset) {
         LogSegment[] all = segments;
         int low = 0;
@@ -53,12 +56,15 @@ final class SegmentList {
         segments = more;
     }
 
-    /** Whether a segment is still one of the log's; waits while it is replaced. */
+    /**
+     * Returns whether a segment is still in the list, waiting for any replacement in progress. Always returns true
+     * after the log has been deleted.
+     */
     synchronized boolean isPresent(LogSegment segment) {
         return isDeleted || List.of(segments).contains(segment);
     }
 
-    /** Puts another file in the place of a segment's; answers false where the segment has been given up. */
+    /** Replaces a segment's file. Returns false if the segment or the log has been deleted. */
     synchronized boolean replace(LogSegment segment, Path file, int size) throws IOException {
         int at = List.of(segments).indexOf(segment);
         if (at < 0 || isDeleted) {
@@ -70,7 +76,10 @@ final class SegmentList {
         return true;
     }
 
-    /** Takes out the segments that lie wholly below the start of a checkpoint and that no recovery from it needs. */
+    /**
+     * Removes and returns the segments that end before the checkpoint's log start offset. Keeps the checkpoint's active
+     * segment, which recovery needs.
+     */
     synchronized List<LogSegment> takeObsolete(LogState checkpoint) {
         LogSegment[] all = segments;
         int count = 0;

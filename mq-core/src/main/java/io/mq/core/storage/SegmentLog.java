@@ -15,18 +15,19 @@ import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
 /**
- * The log of one partition: batches in segments, ascending offsets without a gap.
+ * The log of one partition: batches with consecutive offsets, stored in segment files.
  *
  * <h2>Durability</h2>
- * None until {@link #force} or {@link #place}; the journal has everything that is not forced yet.
+ * Appended batches are fsynced only by {@link #force} or {@link #forceIntoSegment}. Until then, they can be recovered
+ * from the journal.
  *
  * <h2>Threads</h2>
- * One thread, the state machine's, appends, reveals and advances the start. Any thread reads, forces and deletes what is
- * obsolete.
+ * Only the state machine thread may append batches, make them visible and advance the start offset. Any thread may
+ * read, fsync and delete obsolete segments.
  *
  * <h2>Failure</h2>
- * A full disk leaves appended batches in memory, invisible, until a later {@link #reveal()} succeeds. Any other failed
- * write leaves the log unusable until it is recovered.
+ * If the disk is full, appended batches stay in memory, invisible to readers, until a later {@link #reveal()} succeeds.
+ * Any other write failure makes the log unusable until it is recovered.
  */
 public final class SegmentLog {
 
@@ -36,40 +37,43 @@ public final class SegmentLog {
 
     private final SegmentList segments;
 
-    /** The first offset that may be read. Invariant: start <= end. */
+    /** The first readable offset. Invariant: start <= end. */
     private volatile long start;
 
     /** The offset after the last readable record. Invariant: end <= appended. */
     private volatile long end;
 
-    /** The offset that the next record gets. Written by the state machine's thread only. */
+    /** The offset that the next appended record gets. Written only by the state machine thread. */
     private volatile long appended;
 
-    /** Written by the state machine's thread only. */
+    /** The latest append time of any record. Written only by the state machine thread. */
     private volatile long maxTimeMillis;
 
-    /** Owned by the state machine's thread. Appended and not yet shown to readers; null while there is nothing. */
+    /** The appended batches that readers cannot see yet, or null if none. Used only by the state machine thread. */
     private UnseenBatches unseen;
 
     private final LogTail tail = new LogTail();
     private final OffsetRanges withoutTtl = new OffsetRanges();
 
-    /** Owned by the state machine's thread. Whether the log's directory is known to be there. */
+    /** Whether the log's directory is known to exist. Used only by the state machine thread. */
     private boolean hasDirectory;
 
-    /** Whether the directory's own name is on disk. An earlier process may have created it without forcing it. */
+    /**
+     * Whether the parent's entry for the log's directory has been fsynced. Starts as false, because an earlier process
+     * may have created the directory without an fsync.
+     */
     private volatile boolean isDirectoryForced;
 
-    /** Owned by the state machine's thread. Null when it is complete. */
+    /** The recovery in progress, or null once recovery is complete. Used only by the state machine thread. */
     private LogRecovery recovery;
 
     /**
-     * The last checkpoint, which a recovery begins with: it appends to the active segment of then and reads from the start
-     * of then, as long as it knows of no later one. So none of that may be deleted.
+     * The log's state in the last checkpoint. Recovery reads from that state's start offset and appends to its active
+     * segment, so those segments must be kept until the next checkpoint.
      */
     private volatile LogState checkpointed;
 
-    /** Guarded by {@code this}. Written since they were last forced; null while there are none. */
+    /** The segments written since their last fsync, or null if there are none. Guarded by {@code this}. */
     private List<LogSegment> unforced;
 
     private SegmentLog(LogStorage storage, Path directory, int segmentBytes, LogState state) throws IOException {
@@ -86,11 +90,13 @@ public final class SegmentLog {
     }
 
     /**
-     * Opens a log as a checkpoint knew it. What was written later stays in the files, unseen, for the replay of the
-     * journal to find there what was placed; {@link #completeRecovery} must follow. A log without files is one that is
-     * {@link LogState#NEW}; its directory comes with its first batch.
+     * Opens a log in the state that a checkpoint recorded. Data written after the checkpoint stays in the files,
+     * invisible to readers, because the journal replay may need large batches from it. Call {@link #completeRecovery}
+     * after the replay.
      *
-     * @throws CorruptFileException where less is there than the checkpoint had forced
+     * <p>A {@link LogState#NEW} log has no files. Its directory is created when the first batch is written.
+     *
+     * @throws CorruptFileException if the active segment is shorter than the checkpoint recorded
      */
     public static SegmentLog open(LogStorage storage, Path directory, int segmentBytes, LogState state)
             throws IOException {
@@ -98,11 +104,10 @@ public final class SegmentLog {
     }
 
     /**
-     * Call after a recovery has replayed the journal: gives up what the files hold beyond that.
+     * Truncates all data that neither the checkpoint nor the journal covers. Call this after the journal replay.
      *
-     * @return how many bytes were cut off
-     * @throws CorruptFileException where a segment that should be there is not: one may be missing only if the log's
-     *     start, which the replay has moved, lies behind it
+     * @return the number of bytes removed
+     * @throws CorruptFileException if the segment that contains the log start offset is missing
      */
     public long completeRecovery() throws IOException {
         long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), start);
@@ -114,17 +119,20 @@ public final class SegmentLog {
         return start;
     }
 
-    /** The offset after the last record that readers see. */
+    /** Returns the offset after the last record that is visible to readers. */
     public long end() {
         return end;
     }
 
-    /** Offsets that are known to have no time to live of their own. Not stored: readers add what they find out. */
+    /**
+     * Returns the offsets whose messages are known to have no per-message TTL. The set is kept only in memory. Readers
+     * add to it as they inspect batches.
+     */
     public OffsetRanges withoutTtl() {
         return withoutTtl;
     }
 
-    /** Bytes in all segments. */
+    /** Returns the total size of all segments. */
     public long sizeInBytes() {
         long bytes = 0;
         for (LogSegment segment : segments.all()) {
@@ -133,15 +141,16 @@ public final class SegmentLog {
         return bytes;
     }
 
-    /** When the youngest record was appended; 0 in a log that never had one. */
+    /** Returns the latest append time of any record, or 0 if nothing was ever appended. */
     public long maxTimeMillis() {
         return maxTimeMillis;
     }
 
     /**
-     * Gives the batch its offsets and stamps it. It stays in memory, unseen, until {@link #reveal()}.
+     * Appends a batch, and writes its base offset and leader epoch into its header. The batch stays in memory,
+     * invisible to readers, until {@link #reveal()} is called.
      *
-     * @return the offset of its first record
+     * @return the offset of the batch's first record
      */
     public long append(RecordBatch batch, int leaderEpoch) throws IOException {
         LogSegment active = segmentFor(batch.sizeInBytes());
@@ -160,7 +169,7 @@ public final class SegmentLog {
         return baseOffset;
     }
 
-    /** The segment that a batch of this size goes to, started where the active one has no room. */
+    /** Returns the segment for a batch of this size, rolling to a new segment if the batch does not fit. */
     private LogSegment segmentFor(int bytes) throws IOException {
         LogSegment active = segments.active();
         boolean hasRoom = active.reserved() == 0 || (long) active.reserved() + bytes <= segmentBytes;
@@ -168,11 +177,11 @@ public final class SegmentLog {
     }
 
     /**
-     * Reads, in a recovery, the batch that was {@linkplain #place placed} where the next one goes; {@link #append} is to
-     * follow.
+     * Reads, during recovery, a batch that was {@linkplain #forceIntoSegment written directly to its segment}. The
+     * batch is expected at the next append position. The caller must then pass it to {@link #append}.
      *
-     * @param header what the journal has of it
-     * @throws CorruptFileException where it is not there
+     * @param header the batch header that the journal recorded
+     * @throws CorruptFileException if the batch is missing or corrupt
      */
     public RecordBatch readPlaced(ByteBuffer header) throws IOException {
         LogSegment segment = segmentFor(RecordBatch.frameSize(header, 0));
@@ -187,9 +196,9 @@ public final class SegmentLog {
     }
 
     /**
-     * Writes what was appended and shows it to readers.
+     * Writes the appended batches to their segments and makes them visible to readers.
      *
-     * @return false where the disk is full; the call is to be repeated
+     * @return false if the disk is full, in which case the caller must retry later
      */
     public boolean reveal() throws IOException {
         if (unseen == null) {
@@ -204,7 +213,7 @@ public final class SegmentLog {
         return true;
     }
 
-    /** Answers false where the disk is full. */
+    /** Writes the pending batches to their segments. Returns false if the disk is full. */
     private boolean write() throws IOException {
         try {
             createDirectory();
@@ -216,10 +225,10 @@ public final class SegmentLog {
     }
 
     /**
-     * Puts what was appended and not revealed yet on disk, the names of files included, if it is so many bytes. Readers
-     * do not see it before it is revealed.
+     * Writes and fsyncs the pending batches if they total at least {@code bytesMin} bytes. Also fsyncs the directory
+     * entries of new files. The batches stay invisible to readers until {@link #reveal()} is called.
      *
-     * @return the batches on disk; none where they are fewer bytes, or where the disk is full
+     * @return the fsynced batches, or an empty list if they are too small or the disk is full
      */
     public List<RecordBatch> forceIntoSegment(int bytesMin) throws IOException {
         List<RecordBatch> batches = unseen.unwritten();
@@ -246,7 +255,10 @@ public final class SegmentLog {
         }
     }
 
-    /** Without an fsync for each partition: one round of the journal may have the first messages of thousands. */
+    /**
+     * Creates the partition's directory without an fsync, because a single group commit may contain the first messages
+     * of thousands of partitions.
+     */
     private void createDirectory() throws IOException {
         if (!hasDirectory) {
             storage.disk().createDirectories(directory.getParent());
@@ -265,9 +277,9 @@ public final class SegmentLog {
     }
 
     /**
-     * Gives up all records below an offset. Their files go with {@link #deleteObsolete()}.
+     * Advances the log start offset. The files of older records are deleted later, by {@link #deleteObsolete()}.
      *
-     * @param newStart bounded by the log's end; at or below the present start it changes nothing
+     * @param newStart the new start offset, capped at the log's end; ignored unless greater than the current start
      */
     public void advanceStart(long newStart) throws IOException {
         if (newStart <= start) {
@@ -279,7 +291,7 @@ public final class SegmentLog {
         }
     }
 
-    /** Starts a new segment, if there is anything in the active one. */
+    /** Rolls to a new segment, unless the active segment is empty. */
     public void startSegment() throws IOException {
         if (segments.active().reserved() > 0) {
             roll();
@@ -294,28 +306,29 @@ public final class SegmentLog {
     }
 
     /**
-     * Reads from the cursor on; it stays where it is.
+     * Reads whole batches, starting at the cursor. Does not move the cursor.
      *
-     * @param bytesMax what to stay below, except that one whole batch is always read
-     * @return empty at the log's end
-     * @throws OffsetOutOfRangeException where the cursor is below the start or beyond the end
-     * @throws CorruptFileException where stored bytes are damaged or missing
+     * @param bytesMax the maximum number of bytes to read; the first batch is returned even if it is larger
+     * @return the batches, or an empty slice at the end of the log
+     * @throws OffsetOutOfRangeException if the cursor is before the log's start or beyond its end
+     * @throws CorruptFileException if the stored data is corrupt or missing
      */
     public LogSlice read(LogCursor cursor, int bytesMax) throws IOException, OffsetOutOfRangeException {
         return read(cursor, bytesMax, ByteBuffer::allocate);
     }
 
     /**
-     * Reads as {@link #read(LogCursor, int)} does, into a buffer of the caller's.
+     * Reads like {@link #read(LogCursor, int)}, but lets the caller allocate the buffer.
      *
-     * @param buffers gives an empty buffer of a size, on the heap
+     * @param buffers allocates an empty heap buffer of the given size
      */
     public LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers)
             throws IOException, OffsetOutOfRangeException {
         LogSlice slice = readStored(cursor, bytesMax, buffers);
         int largest = slice.largestUncompressedSize();
         boolean mayWait = ReadPool.needsAdmission(largest);
-        // Dropped and read again, so that waiting threads hold no batches.
+        // A large read may have to wait for admission. Drop the batches and read them again afterwards, so that a
+        // waiting thread does not keep them in memory.
         slice = mayWait ? LogSlice.EMPTY : slice;
         ReadPool.admit(largest);
         return mayWait ? readStored(cursor, bytesMax, buffers) : slice;
@@ -345,12 +358,12 @@ public final class SegmentLog {
             } catch (CorruptFileException e) {
                 damage = e;
             } catch (NoSuchFileException e) {
-                // The start may have moved meanwhile, and the file gone with it.
+                // Retention may have advanced the start offset and deleted the file during the read.
                 if (offset < start) {
                     throw new OffsetOutOfRangeException(offset, start, end);
                 }
             }
-            // Another file may have come in its place, with other positions.
+            // Retry if the cached position may be stale or the segment was replaced, since a rewrite moves batches.
             if (!cursor.forgetPlace() && segments.isPresent(segment)) {
                 throw damage != null ? damage : notFound(segment, offset);
             }
@@ -363,9 +376,9 @@ public final class SegmentLog {
     }
 
     /**
-     * Reads as {@link #read(LogCursor, int, IntFunction)} does, but never waits for the disk.
+     * Reads like {@link #read(LogCursor, int, IntFunction)}, but only from the tail cache, so it never blocks on disk.
      *
-     * @return empty also where the cursor is out of range, and where what follows it is not in memory
+     * @return an empty slice if the cursor is out of range or its batch is not cached
      */
     public LogSlice readTail(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers) {
         long offset = cursor.nextOffset();
@@ -373,16 +386,16 @@ public final class SegmentLog {
     }
 
     /**
-     * Says that something which was read is not what it should be, though its checksum is right.
+     * Creates an exception for data in a slice that is invalid even though its checksum matches.
      *
-     * @param bytesBefore the slice's bytes before that
+     * @param bytesBefore the position of the invalid data within the slice
      */
     public CorruptFileException damaged(LogSlice slice, int bytesBefore, String damage) {
         return new CorruptFileException(
                 LogSegment.logFile(directory, slice.segmentBase()), (long) slice.position() + bytesBefore, damage);
     }
 
-    /** The first offset appended at {@code timeMillis} or later; the log's end where all are older. */
+    /** Returns the first offset appended at or after {@code timeMillis}, or the end offset if all records are older. */
     public long offsetAtTime(long timeMillis) throws IOException {
         long limit = end;
         LogSegment[] all = segments.all();
@@ -408,8 +421,8 @@ public final class SegmentLog {
     }
 
     /**
-     * When the record of an offset was appended, by its batch's header alone. Empty where the log does not have it or
-     * cannot read it; {@link #read} tells why.
+     * Returns the append time of the record at an offset, taken from its batch header. Returns empty if the offset is
+     * out of range or unreadable. Call {@link #read} to get the actual error.
      */
     public OptionalLong findAppendTime(long offset) {
         try {
@@ -421,7 +434,7 @@ public final class SegmentLog {
         }
     }
 
-    /** For an offset that {@link #read} found damaged: the next one that may be readable. */
+    /** Returns the next offset that may be readable, given an offset at which {@link #read} found corruption. */
     public long endOfDamage(long offset) {
         try {
             return offset < start
@@ -432,7 +445,7 @@ public final class SegmentLog {
         }
     }
 
-    /** The pieces that retention may give up, oldest first. */
+    /** Returns the segments that retention may delete, oldest first. */
     public List<LogPiece> pieces() {
         LogSegment[] all = segments.all();
         List<LogPiece> pieces = new ArrayList<>(all.length);
@@ -447,13 +460,13 @@ public final class SegmentLog {
         return pieces;
     }
 
-    /** What a checkpoint has to keep. Call it on the state machine's thread, with nothing unwritten. */
+    /** Returns the state to save in a checkpoint. Call this on the state machine thread, with no unwritten batches. */
     public LogState state() {
         LogSegment active = segments.active();
         return new LogState(start, appended, active.baseOffset(), active.reserved(), maxTimeMillis);
     }
 
-    /** Puts everything written so far on disk, file names included. */
+    /** Fsyncs all data written so far, including the directory entries of new files. */
     public void force() throws IOException {
         storage.files().requireNoFailedForce();
         List<LogSegment> written;
@@ -465,31 +478,33 @@ public final class SegmentLog {
             try {
                 segment.force();
             } catch (NoSuchFileException e) {
-                // Given up and deleted meanwhile.
+                // The segment has been deleted in the meantime, so it needs no fsync.
             }
         }
         forceNames(written);
         storage.files().requireNoFailedForce();
     }
 
-    /** Says that a durable checkpoint holds this state, so that older segments are not needed to recover it. */
+    /** Records that a durable checkpoint contains this state, so recovery no longer needs older segments. */
     public void checkpointed(LogState state) {
         checkpointed = state;
     }
 
-    /** Deletes the segments that lie wholly below the start of the last checkpoint, which no recovery needs. */
+    /** Deletes the segments that end before the log start offset of the last checkpoint. */
     public void deleteObsolete() throws IOException {
         for (LogSegment segment : segments.takeObsolete(checkpointed)) {
             segment.delete();
         }
     }
 
-    /** Before which offset segments are complete, as the last checkpoint knows. */
+    /**
+     * Returns the base offset of the last checkpoint's active segment. All earlier segments are complete and fsynced.
+     */
     long completeBefore() {
         return checkpointed.activeBase();
     }
 
-    /** A file of this log beside a segment. */
+    /** Returns the path of a file that has the segment's name and the given suffix. */
     Path fileBeside(LogSegment segment, String suffix) {
         return LogSegment.fileOf(directory, segment.baseOffset(), suffix);
     }
@@ -499,9 +514,9 @@ public final class SegmentLog {
     }
 
     /**
-     * Puts another file in the place of a segment's, with the same offsets; does nothing where the segment has been given up.
+     * Replaces a segment's file with a file that holds the same offsets. Does nothing if the segment has been deleted.
      *
-     * @param file on disk
+     * @param file the new file, which must already be fsynced
      */
     void replace(LogSegment segment, Path file, int size) throws IOException {
         if (!segments.isPresent(segment)) {
@@ -513,12 +528,15 @@ public final class SegmentLog {
         }
     }
 
-    /** The segments as they are now, for the scrubber. */
+    /** Returns the current segments, oldest first. */
     LogSegment[] segments() {
         return segments.all();
     }
 
-    /** Deletes all files. Readers find that all was given up. Call it when no more commands reach this log. */
+    /**
+     * Deletes all of the log's files. Readers then see an empty log. Call this only when no more commands can reach the
+     * log.
+     */
     public void delete() throws IOException {
         start = end;
         segments.delete();

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes the batches of a complete segment in another form, piece by piece, and puts the new file in the old one's place.
+ * Rewrites a complete segment in small steps, for example to encrypt its batches, and then replaces the old file.
  *
  * <h2>Durability</h2>
- * At each moment the segment's name stands for one of the two files, whole and on disk. Indexes are gone before that changes,
- * since they belong to one of them.
+ * The segment's path always refers to a complete, fsynced file, either the old or the new. The indexes are deleted
+ * before the rename, because they match only the old file.
  *
- * <p>Confined to one thread, which nobody interrupts. Readers go on meanwhile.
+ * <p>Must be used by a single thread, which must not be interrupted. The segment stays readable throughout.
  */
 public final class SegmentRewrite implements Closeable {
 
@@ -45,7 +45,7 @@ public final class SegmentRewrite implements Closeable {
         this.cursor = new LogCursor(segment.baseOffset());
     }
 
-    /** Bytes of a log's segments that have batches as their producers sent them. */
+    /** Returns the total size of a log's unencrypted segments. */
     public static long plainBytes(SegmentLog log) throws IOException {
         long bytes = 0;
         for (LogSegment segment : log.segments()) {
@@ -59,10 +59,10 @@ public final class SegmentRewrite implements Closeable {
     }
 
     /**
-     * Begins with the oldest of these segments.
+     * Starts rewriting the log's oldest unencrypted segment.
      *
-     * @param form makes the new batch of an old one; offsets, count and time have to stay
-     * @return empty where there is none that the last checkpoint knows to be complete
+     * @param form transforms each batch; must preserve its offsets, record count and append time
+     * @return empty if no unencrypted segment was complete at the last checkpoint
      */
     public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> form)
             throws IOException {
@@ -74,21 +74,21 @@ public final class SegmentRewrite implements Closeable {
         return Optional.empty();
     }
 
-    /** Whether it is what a rewriting has left that was cut off. */
+    /** Returns whether a file is the temporary file of an interrupted rewrite. */
     static boolean isLeftover(Path file) {
         return NumberedFile.hasSuffix(file, SUFFIX);
     }
 
-    /** Bytes of the segment as it was. */
+    /** Returns the size of the original segment. */
     public long bytes() {
         return segment.size();
     }
 
     /**
-     * Goes on for about so many bytes.
+     * Rewrites about {@code bytesMax} more bytes.
      *
-     * @return whether the new file is in its place, or no longer needed
-     * @throws CorruptFileException where the old one is damaged; it stays
+     * @return true if the rewrite has finished, or is no longer needed
+     * @throws CorruptFileException if the original segment is corrupt; that segment is left unchanged
      */
     public boolean advance(int bytesMax) throws IOException {
         LogSlice slice = segment.read(cursor, bytesMax, ByteBuffer::allocate);
@@ -114,7 +114,7 @@ public final class SegmentRewrite implements Closeable {
         log.replace(segment, path, size);
     }
 
-    /** Reads what was written: from here on there is no other copy. */
+    /** Reads back and verifies the new file, because it is about to become the only copy. */
     private void verify() throws IOException {
         long next = segment.baseOffset();
         BatchScanner scanner = new BatchScanner(path, file, 0, size);
@@ -132,7 +132,7 @@ public final class SegmentRewrite implements Closeable {
         }
     }
 
-    /** Gives up what is not complete. */
+    /** Closes the new file, and deletes it if the rewrite did not finish. */
     @Override
     public void close() throws IOException {
         file.close();

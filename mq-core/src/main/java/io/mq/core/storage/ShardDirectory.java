@@ -11,15 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node keeps what belongs to one shard; {@link DataDirectory} shows the layout. What the first shard keeps beside
- * its segments lies where a node without a cluster has it, which may become the first of one.
+ * The paths of one shard's files. See {@link DataDirectory} for the layout. Shard 0 keeps its journal, checkpoint and
+ * snapshots directly under the root, so that a single node can become a cluster's first node without moving files.
  *
- * @param shard its number, from 0 on
- * @param root of the data directory
+ * @param shard the shard number, starting at 0
+ * @param root the root of the data directory
  */
 public record ShardDirectory(Disk disk, Path root, int shard) {
 
-    /** Leaves room for the id behind it: a directory entry has at most 255 bytes on common file systems. */
+    /** Leaves space for the topic id suffix, since common file systems limit a name to 255 bytes. */
     private static final int TOPIC_NAME_CHARS_MAX = 200;
 
     private static final Pattern TOPIC_DIRECTORY = Pattern.compile("[A-Za-z0-9._-]+-([1-9][0-9]{0,8})");
@@ -32,7 +32,7 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return (shard == 0 ? root : own()).resolve(name);
     }
 
-    /** Commands since the last checkpoint, where the node has no cluster. */
+    /** Returns the journal directory, which only a single node uses. */
     public Path journal() {
         return place("journal");
     }
@@ -41,44 +41,47 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return place("checkpoint");
     }
 
-    /** Where a checkpoint of another node is put together that is to replace what is here. */
+    /** Returns the directory in which a snapshot from another node is assembled before it is installed. */
     public Path incoming() {
         return place("incoming");
     }
 
-    /** Where is what other nodes fetch of a checkpoint, beside the segments. */
+    /** Returns the directory for the snapshot files, other than segments, that other nodes fetch from this node. */
     public Path outgoing() {
         return place("outgoing");
     }
 
-    /** The index of the newest checkpoint that was saved. */
+    /** Returns the watermark that records the index of the newest saved checkpoint. */
     public Watermark lastCheckpoint() {
         return new Watermark(disk, own(), ".last-checkpoint");
     }
 
-    /** The number of the journal file that the last start of a single node opened. */
+    /** Returns the watermark that records which journal file a single node opened at its last start. */
     public Watermark lastStart() {
         return new Watermark(disk, own(), ".last-start");
     }
 
-    /** The index at which this replica was found to differ from the majority. */
+    /** Returns the watermark that records the index at which this replica was found to differ from the majority. */
     public Watermark diverged() {
         return new Watermark(disk, own(), ".diverged");
     }
 
-    /** Where the directories of all topics are. */
+    /** Returns the parent of all topic directories. */
     public Path topics() {
         return own().resolve("topics");
     }
 
-    /** Where a topic's partitions are; the id keeps a recreated topic, and names that differ in case only, apart. */
+    /**
+     * Returns a topic's directory. Its name includes the topic id, to distinguish a recreated topic from its
+     * predecessor, and topics whose names differ only in case.
+     */
     public Path topic(Topic topic) {
         String name = topic.name();
         String shown = name.length() <= TOPIC_NAME_CHARS_MAX ? name : name.substring(0, TOPIC_NAME_CHARS_MAX);
         return topics().resolve(shown + "-" + topic.id());
     }
 
-    /** The id in the name of a topic's directory; empty if mq gives no directory such a name. */
+    /** Parses the topic id from a topic directory's name. Returns empty if the name does not have the expected form. */
     public static OptionalInt topicIdOf(Path topic) {
         Matcher name = TOPIC_DIRECTORY.matcher(topic.getFileName().toString());
         return name.matches() ? OptionalInt.of(Integer.parseInt(name.group(1))) : OptionalInt.empty();
@@ -88,7 +91,7 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return topic(topic).resolve(partition.name());
     }
 
-    /** The directories of topics, whether or not the catalog still knows them. */
+    /** Lists all topic directories, including those of topics that are no longer in the catalog. */
     public List<Path> topicDirectories() throws IOException {
         return disk.list(topics());
     }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A sorted list of (key, value) pairs beside a segment: every so many bytes one pair says which offset, or which time,
- * stands where. It is a hint and nothing else. The segment is the truth: a missing, damaged or short index costs a
- * longer scan, never a wrong answer, and so it is never forced.
+ * A sparse index of a segment: a file of (key, value) pairs, sorted by key. The index is only a hint. A missing,
+ * corrupt or truncated index causes a longer scan of the segment but never a wrong result, so the file is never
+ * fsynced.
  *
  * <table>
- * <caption>Entry, numbers little-endian; keys ascend</caption>
+ * <caption>Entry (little-endian)</caption>
  * <tr><th>at</th><th>bytes</th><th>content</th></tr>
  * <tr><td>0</td><td>8</td><td>key</td></tr>
  * <tr><td>8</td><td>8</td><td>value</td></tr>
@@ -23,17 +23,19 @@ import java.util.zip.CRC32C;
  * <tr><td>20</td><td>4</td><td>0</td></tr>
  * </table>
  *
- * <p>Recovery rule: entries at the end that are not intact, or whose value lies beyond what the segment holds, are
- * cut off when the index is first used.
+ * <p>Recovery rule: on first use, trailing entries are truncated if they are corrupt or point beyond the end of the
+ * segment.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class SparseIndex {
 
     private static final int ENTRY_BYTES = 24;
     private static final int CHECKED_BYTES = 16;
 
-    /** Entries collected in memory before they are written: 1.5 KiB per write, 1 KiB of heap per growing segment. */
+    /**
+     * The number of entries buffered before a write. This gives 1.5 KiB per write, and 1 KiB of heap per active index.
+     */
     private static final int PENDING_MAX = 64;
 
     private static final int UNKNOWN = -1;
@@ -41,16 +43,16 @@ final class SparseIndex {
     private final OpenFiles files;
     private final Path file;
 
-    /** Values from here on point past what the segment held when it was opened. */
+    /** The end of the segment when it was opened. Stored entries with this value or a higher value are stale. */
     private final long valueLimitAtOpen;
 
-    /** Guarded by {@code this}. Entries in the file, or UNKNOWN before the first use. */
+    /** The number of entries in the file, or {@code UNKNOWN} before the first use. Guarded by {@code this}. */
     private int stored = UNKNOWN;
 
-    /** Guarded by {@code this}. Keys and values in turn, not yet in the file; null while there are none. */
+    /** The unwritten entries as alternating keys and values, or null if there are none. Guarded by {@code this}. */
     private long[] pending;
 
-    /** Guarded by {@code this}. Longs used in {@link #pending}. */
+    /** The number of array elements in use in {@link #pending}. Guarded by {@code this}. */
     private int pendingUsed;
 
     SparseIndex(OpenFiles files, Path file, long valueLimitAtOpen) {
@@ -59,7 +61,7 @@ final class SparseIndex {
         this.valueLimitAtOpen = valueLimitAtOpen;
     }
 
-    /** Adds a pair; {@code key} is above all keys before it. */
+    /** Adds an entry. The key must be greater than all earlier keys. */
     synchronized void add(long key, long value) {
         if (pending == null) {
             pending = new long[8];
@@ -70,14 +72,14 @@ final class SparseIndex {
         pending[pendingUsed++] = value;
     }
 
-    /** Writes what was added to the file, if it has become much. */
+    /** Writes the buffered entries if there are at least {@link #PENDING_MAX} of them. */
     synchronized void flushIfMany() throws IOException {
         if (pendingUsed >= 2 * PENDING_MAX) {
             flush();
         }
     }
 
-    /** Writes what was added to the file; where the disk is full, lets it go. */
+    /** Writes the buffered entries to the file, or discards them if the disk is full. */
     synchronized void flush() throws IOException {
         if (pendingUsed == 0) {
             return;
@@ -91,16 +93,15 @@ final class SparseIndex {
             lease.file().writeFully(entries.flip(), (long) stored * ENTRY_BYTES);
             stored += pendingUsed / 2;
         } catch (DiskFullException e) {
-            // Only a hint is lost.
+            // Losing index entries is harmless: it only makes lookups slower.
         }
         pending = null;
         pendingUsed = 0;
     }
 
     /**
-     * The value of the last entry whose key is at most {@code key}.
-     *
-     * @return {@code otherwise} where there is none
+     * Returns the value of the last entry whose key is at most {@code key}, or {@code otherwise} if there is no such
+     * entry.
      */
     synchronized long floor(long key, long otherwise) throws IOException {
         for (int i = pendingUsed - 2; i >= 0; i -= 2) {
@@ -124,7 +125,7 @@ final class SparseIndex {
             int middle = (low + high) >>> 1;
             ByteBuffer entry = readEntry(lease, middle);
             if (!isIntact(entry)) {
-                // A hole that a power cut left: everything from here on is as good as not there.
+                // A power failure left this entry corrupt. Search only the entries before it.
                 high = middle - 1;
             } else if (entry.getLong(0) <= key) {
                 best = entry.getLong(8);
@@ -176,12 +177,12 @@ final class SparseIndex {
         return (int) crc.getValue();
     }
 
-    /** Cuts off what the recovery rule names. */
+    /** Truncates trailing entries that are corrupt or point beyond the end of the segment. */
     synchronized void cutBack() throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             openIfNeeded(lease);
         } catch (NoSuchFileException e) {
-            // Nothing to cut.
+            // There is no index file to truncate.
         }
     }
 

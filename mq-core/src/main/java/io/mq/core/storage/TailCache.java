@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Keeps the newest batches of all logs within a budget of bytes, and lets the oldest go first, whose ever it is.
- * Confined to the state machine's thread.
+ * Caches the newest batches of all logs within a shared memory budget. The oldest batch is evicted first, regardless of
+ * its log. Used only by the state machine thread.
  *
- * <p>The budget is small on purpose. Who reads at the end of a log needs what came within the last milliseconds;
- * everything else is in the page cache, and what lives longer here is work for the garbage collector.
+ * <p>The budget is deliberately small. A reader that has caught up needs only the last few milliseconds of data, and
+ * older data is in the page cache. Keeping batches longer would only add GC work.
  */
 final class TailCache {
 
-    /** One batch in so many may take the whole budget. */
+    /**
+     * The cache must fit at least this many batches, so a batch larger than that fraction of the budget is not cached.
+     */
     private static final int BATCHES_MIN = 8;
 
-    /** What a batch takes beside its bytes, about. */
+    /** The approximate heap overhead of a cached batch. */
     private static final int OVERHEAD_BYTES = 200;
 
     private final long bytesMax;
@@ -33,12 +35,12 @@ final class TailCache {
         }
     }
 
-    /** @param bytesMax 0 to keep nothing */
+    /** @param bytesMax the memory budget; 0 disables the cache */
     TailCache(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** Adds batches that follow each other in a segment, from {@code position} on, and that readers may see. */
+    /** Caches consecutive batches that start at {@code position} in a segment. They must be visible to readers. */
     void add(LogTail tail, long segmentBase, int position, List<RecordBatch> batches) {
         int at = position;
         for (RecordBatch batch : batches) {
@@ -49,7 +51,10 @@ final class TailCache {
         }
     }
 
-    /** A batch that is a small part of a journal block or a Raft entry would keep all of that in memory. */
+    /**
+     * Copies a batch that is a small slice of a journal block or Raft entry, so that it does not retain the whole
+     * buffer.
+     */
     private static RecordBatch detached(RecordBatch batch) {
         return RecordBatch.wrap(Slices.detach(batch.bytes(), OVERHEAD_BYTES));
     }

@@ -8,18 +8,19 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What was appended to a log and is not shown to readers yet, by segment. Owned by the state machine's thread.
+ * The batches that have been appended to a log but are not yet visible to readers, grouped by segment. Used only by the
+ * state machine thread.
  */
 final class UnseenBatches {
 
     private final List<Share> shares = new ArrayList<>(2);
 
-    /** A segment with its share. */
+    /** The pending batches of one segment. */
     private static final class Share {
         private final LogSegment segment;
         private final List<RecordBatch> batches = new ArrayList<>();
 
-        /** How many of them are in the file. */
+        /** The number of batches already written to the file. */
         private int written;
 
         Share(LogSegment segment) {
@@ -31,7 +32,7 @@ final class UnseenBatches {
         }
     }
 
-    /** Adds the next batch, which has its place in the segment. */
+    /** Adds the next batch. Its space in the segment must already be reserved. */
     void add(LogSegment segment, RecordBatch batch) {
         if (shares.isEmpty() || shares.get(shares.size() - 1).segment != segment) {
             shares.add(new Share(segment));
@@ -48,9 +49,9 @@ final class UnseenBatches {
     }
 
     /**
-     * Writes what is not written. Where that fails, the call is to be repeated.
+     * Writes all unwritten batches. Can be called again after a failure.
      *
-     * @param onWritten told of each segment that was written to
+     * @param onWritten called for each segment that was written to
      */
     void write(ByteBuffer gather, Consumer<LogSegment> onWritten) throws IOException {
         for (Share share : shares) {
@@ -62,7 +63,7 @@ final class UnseenBatches {
         }
     }
 
-    /** Shows readers all of it, which is written, and keeps the newest in memory. */
+    /** Makes the batches visible to readers and adds them to the tail cache. All batches must have been written. */
     void show(LogTail tail, TailCache tails) throws IOException {
         for (Share share : shares) {
             int position = share.segment.size();

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A number that only grows, kept beside a shard's segments and apart from its checkpoint and journal. It tells a start what
- * those cannot, such as that one of them was replaced by an older copy.
+ * An increasing number that is stored next to a shard's segments, separately from the checkpoint and the journal.
+ * Startup uses it to detect, for example, that the checkpoint or the journal was replaced by an older copy.
  *
- * <p>The number is the name of an empty file. It is advanced after the fact and never forced: a watermark that is too low
- * or missing only checks less, and never prevents a start.
+ * <p>The number is stored as the name of an empty file. It is updated after the event that it records, and is never
+ * fsynced. A stale or missing watermark only weakens the check, and never prevents startup.
  */
 public final class Watermark {
 
@@ -31,7 +31,7 @@ public final class Watermark {
         this.suffix = suffix;
     }
 
-    /** Returns 0 if it was never advanced. */
+    /** Returns the stored number, or 0 if none has been stored. */
     public long read() throws IOException {
         return find().map(NumberedFile::numberOf).orElse(0L);
     }
@@ -49,7 +49,7 @@ public final class Watermark {
         }
     }
 
-    /** Call it once what the number stands for is durable. One thread at a time. */
+    /** Raises the stored number. Call this only after the recorded event is durable, and from one thread at a time. */
     public void advanceTo(long number) {
         Path next = directory.resolve(NumberedFile.name(number, suffix));
         try {

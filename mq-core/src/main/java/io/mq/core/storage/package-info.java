@@ -1,2 +1,2 @@
-/** Partition logs on disk: segments, their indexes, retention, scrubbing, and the directory that holds it all. */
+/** Partition logs on disk: segments, indexes, retention, scrubbing and the layout of the data directory. */
 package io.mq.core.storage;
