@@ -9,9 +9,9 @@ import io.mq.core.command.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps users, tokens and rules. They are the catalog's, which every node has.
+ * Reads and changes users, tokens and access rules. They are stored in the catalog shard, which every node replicates.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class AccessEntries {
 
@@ -25,7 +25,10 @@ public final class AccessEntries {
         return catalog.state().access().policy();
     }
 
-    /** False until the cluster has been upgraded: a node of 0.3.0 cannot read such an entry. */
+    /**
+     * Returns whether entries with a filter scope may be stored. False until the cluster upgrade is complete, because a
+     * 0.3.0 node cannot read such entries.
+     */
     public boolean keepsFilterScopes() {
         return catalog.hasLevel(Levels.RELEASE_0_4);
     }
@@ -38,13 +41,13 @@ public final class AccessEntries {
                 .isPresent();
     }
 
-    /** @return whether it is new */
+    /** Stores an entry. The future's result is true if the entry is new. */
     public CompletableFuture<Boolean> put(AccessEntry entry, Expected expected) {
         entry.requireStorable();
         return catalog.journal().submit(new PutAccessEntryCommand(entry, expected));
     }
 
-    /** @return whether it was there */
+    /** Deletes an entry. The future's result is true if the entry existed. */
     public CompletableFuture<Boolean> delete(AccessEntry.Key key) {
         return key.isStorable()
                 ? catalog.journal().submit(new DeleteAccessEntryCommand(key))

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Where every published batch passes on its way to the journal, whoever made it.
+ * Timestamps and encrypts published batches and submits them to the journal. Every publish goes through this class.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class Appender {
 
@@ -37,7 +37,7 @@ final class Appender {
     private final InstantSource clock;
     private final LongSupplier nanoClock;
 
-    /** @param strongest what each acknowledgement of a journal promises */
+    /** @param strongest the durability that the journal guarantees for every acknowledged command */
     Appender(
             Shards shards,
             StateMemory queueMemory,
@@ -59,7 +59,11 @@ final class Appender {
         this.nanoClock = nanoClock;
     }
 
-    /** @throws BrokerException {@link Reason#DISK_FULL} or {@link Reason#DURABILITY_NOT_AVAILABLE} */
+    /**
+     * Checks that the broker can accept a publish with the requested durability.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} or {@link Reason#DURABILITY_NOT_AVAILABLE}
+     */
     void requireAvailable(Optional<Durability> durability) {
         if (durability.isPresent() && durability.get().compareTo(strongest) > 0) {
             throw BrokerException.of(
@@ -70,12 +74,12 @@ final class Appender {
     }
 
     /**
-     * Has a batch journaled that was found to be in order. The future completes when it is as durable as it says, and
-     * readers can see it unless it is due later.
+     * Submits a validated batch to the journal. The future completes when the batch is durable and, unless it is
+     * scheduled for later, visible to readers.
      */
     CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
         long startNanos = nanoClock.getAsLong();
-        // As precise as it is stored, so that every reader is told the same time.
+        // Use millisecond precision, as storage does, so that the producer and all readers see the same timestamp.
         Instant now = Instant.ofEpochMilli(clock.millis());
         int count = batch.count();
         int size = batch.sizeInBytes();
@@ -115,12 +119,19 @@ final class Appender {
         });
     }
 
-    /** The batch as a log of the topic takes it at this moment. */
+    /**
+     * Prepares a batch for storage: sets its append time, encrypts it if required, and counts its size against the free
+     * disk space.
+     */
     RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch) {
         return storable(topic, log, batch, clock.millis());
     }
 
-    /** @throws BrokerException {@link Reason#DISK_FULL} only where the disk's reserve is used up, too */
+    /**
+     * Like {@link #storable(Topic, PartitionId, RecordBatch)}, for a write that may use the reserved disk space.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} if the reserved space is also exhausted
+     */
     RecordBatch storableInReserve(Topic topic, PartitionId log, RecordBatch batch) {
         diskSpace.requireReserve(batch.sizeInBytes());
         return storable(topic, log, batch);

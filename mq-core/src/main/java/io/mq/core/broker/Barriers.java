@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Waits until this node has applied everything that was committed in a shard before it was asked, by having one more
- * command committed: no belief about who leads has a part in it. Whoever asks while one is under way shares the next.
+ * Provides read barriers for one shard. A barrier completes once this node has applied every command that was committed
+ * before the barrier was requested.
  *
- * <p>Safe for use by any thread.
+ * <p>A barrier commits a no-op command, so it is correct even if this node is wrong about who leads. Callers that
+ * arrive while a barrier is in flight share the next barrier. Thread-safe.
  */
 final class Barriers {
 
@@ -20,7 +21,9 @@ final class Barriers {
     /** Guarded by {@code this}. */
     private boolean isUnderWay;
 
-    /** Guarded by {@code this}. Begins when the current one ends; null where nobody waits for it. */
+    /**
+     * The barrier that starts when the current one completes, or null if no caller needs one. Guarded by {@code this}.
+     */
     private CompletableFuture<Void> next;
 
     Barriers(Journal journal) {
@@ -28,10 +31,10 @@ final class Barriers {
     }
 
     /**
-     * Tries again, for some seconds, where nobody knows what has become of one, as when the leader changes: nothing hangs
-     * on it.
+     * Requests a barrier. A barrier has no side effects, so a failed attempt, for example during a leader change, is
+     * retried for a few seconds.
      *
-     * @return fails with {@link Reason#NOT_LEADER} where the shard commits nothing
+     * @return a future that fails with {@link Reason#NOT_LEADER} if the shard cannot commit
      */
     CompletableFuture<Void> pass() {
         return Attempts.of(this::passOnce, failure -> true);
@@ -50,7 +53,10 @@ final class Barriers {
         return passed;
     }
 
-    /** Called without the lock: whoever waits may take locks of their own, under which others ask for a barrier. */
+    /**
+     * Submits a barrier command. Must be called without holding this object's lock: completion callbacks may take other
+     * locks whose holders request a barrier, which would deadlock.
+     */
     private void begin(CompletableFuture<Void> passed) {
         var unused = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {
             takeNext().ifPresent(this::begin);

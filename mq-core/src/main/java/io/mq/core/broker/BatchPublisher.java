@@ -20,13 +20,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes batches as their producers made them, and producers that count what they send.
+ * Publishes batches that were encoded by the producer, and initializes idempotent producers.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class BatchPublisher {
 
-    /** What encoding adds to a record: tags, lengths and the framing of a sensible number of headers. */
+    /** The allowance for a record's encoding overhead: tags, lengths and the framing of a typical number of headers. */
     private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
 
     private final Shards shards;
@@ -43,23 +43,23 @@ public final class BatchPublisher {
         this.limits = limits;
     }
 
-    /** The largest batch that is taken, in bytes, compressed or not. */
+    /** Returns the maximum size of a batch in bytes. The limit applies to compressed and uncompressed batches. */
     public int batchBytesMax() {
         return limits.batchBytesMax();
     }
 
     /**
-     * What a producer has to know before it publishes to a topic.
+     * The information that a producer needs before it publishes to a topic.
      *
-     * @param topic as it is now
-     * @param producer what its number has come to; without meaning for one that has none
+     * @param topic the topic's current metadata
+     * @param producer the epoch and next sequence numbers; only meaningful for an idempotent producer
      */
     public record Start(Topic topic, Opened producer) {}
 
     /**
-     * Prepares for what a producer is going to publish.
+     * Looks up the topic and, for an idempotent producer, starts a new epoch.
      *
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Start> start(ProducerOpening opening) {
         return shards.withTopic(opening.topic(), topic -> {
@@ -71,20 +71,19 @@ public final class BatchPublisher {
     }
 
     /**
-     * Publishes a batch, all of it or nothing. The future completes when it is as durable as
-     * {@link Published#durability} says, and readers can see it. Where the topic has compressed batches validated, this
-     * one is restored on the caller's thread.
+     * Publishes a batch atomically. The future completes when the batch has reached {@link Published#durability} and is
+     * visible to readers. If the topic validates compressed batches, the batch is decompressed on the calling thread.
      *
-     * @param wanted the partition; empty takes each in turn
-     * @param batch not stamped yet; it is the broker's from now on
-     * @throws BrokerException where the batch is refused at once; a later refusal fails the future
+     * @param wanted the target partition; empty for round-robin
+     * @param batch a batch without offset or append time; the broker takes ownership of it
+     * @throws BrokerException if the batch is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Published> publish(
             String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) {
         return publish(topicName, wanted, batch, durability, Due.NOW);
     }
 
-    /** The same for a batch that may be due later. */
+    /** Publishes a batch atomically, either now or at the time given by {@code due}. */
     public CompletableFuture<Published> publish(
             String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
         if (batch.producerId() != 0 && due != Due.NOW) {

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Seals batches before they are journaled, where their shard wants it, and gives topics their keys.
+ * Encrypts batches before they are journaled, if their shard has encryption enabled. Creates topic keys on demand.
  *
- * <p>Safe for use by any thread; nothing here waits for the disk.
+ * <p>Thread-safe. No method blocks on disk I/O.
  */
 final class BatchSealer {
 
     private final Keyring keyring;
 
-    /** Guarded by itself. Keys that are on their way into their shard's log. */
+    /** Topic keys that were submitted to their shard's journal but are not applied yet. Guarded by itself. */
     private final Map<Place, TopicKey> submitted = new HashMap<>();
 
     private record Place(int shard, int topicId) {}
@@ -29,9 +29,9 @@ final class BatchSealer {
     }
 
     /**
-     * The batch as it is to be stored.
+     * Returns the encrypted batch, or the unchanged batch if the shard does not use encryption.
      *
-     * @throws io.mq.core.error.BrokerException where this node lacks the master key
+     * @throws io.mq.core.error.BrokerException if this node lacks the master key
      */
     RecordBatch seal(Shard shard, PartitionId partition, RecordBatch batch) {
         Optional<Long> masterKeyId = shard.state().keys().masterKeyId();
@@ -43,7 +43,10 @@ final class BatchSealer {
         return SealedBatch.seal(batch, partition.topicId(), partition.partition(), key.id(), keyring.cipher(key));
     }
 
-    /** The key of a topic that has something stored; empty where it has yet to get into the log. */
+    /**
+     * Returns the topic's key in this shard, or empty if none has been journaled yet. If the key is missing and this
+     * node is the leader, creates one for a later call to find.
+     */
     Optional<TopicKey> keyOf(Shard shard, int topicId) {
         Optional<TopicKey> known = shard.state().keys().ofTopic(topicId);
         if (known.isEmpty() && shard.leadership().isLeading()) {
@@ -53,19 +56,20 @@ final class BatchSealer {
     }
 
     /**
-     * Has a key journaled, before any batch that is sealed with it. Where it is lost on the way, the shard refuses those
-     * batches, and the next one brings another key.
+     * Creates a topic key and submits it to the journal, ahead of any batch encrypted with it. If the key fails to
+     * commit, the shard rejects those batches and the next publish creates a new key.
      */
     private TopicKey add(Shard shard, int topicId) {
         Place place = new Place(shard.number(), topicId);
         synchronized (submitted) {
-            // It may have got there since.
+            // Another thread may have added a key since the caller checked.
             Optional<TopicKey> known = Optional.ofNullable(submitted.get(place))
                     .or(() -> shard.state().keys().ofTopic(topicId));
             if (known.isPresent()) {
                 return known.get();
             }
-            // All nodes have the shard's master key, which need not be this node's first one.
+            // Wrap the key with the shard's master key, which all nodes have. This node's primary master key may be a
+            // different one.
             TopicKey key =
                     keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
             submitted.put(place, key);

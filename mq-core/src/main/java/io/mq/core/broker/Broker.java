@@ -22,15 +22,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The broker that every edge uses: what it can do, by subject.
+ * The entry point to the broker for the gRPC and REST APIs. Exposes one component per area, such as topics, publishing
+ * and consumer groups.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Broker implements Closeable {
 
     private static final Logger LOG = System.getLogger(Broker.class.getName());
 
-    /** Leaves time for the last checkpoints on a slow disk. Without them, the next start replays the journal. */
+    /**
+     * Long enough for the final checkpoints on a slow disk. If they do not finish, the next start replays the journal.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
     private final DataDirectory directory;
@@ -98,19 +101,18 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Opens the data directory, recovers what is in it and starts.
+     * Opens the data directory, recovers its contents and starts a single-node broker.
      *
-     * @param stores opens the checkpoint store in the locked data directory
-     * @throws StartupException saying what stands in the way
+     * @param stores opens a checkpoint store after the data directory has been locked
+     * @throws StartupException if the broker cannot start; the message gives the cause
      */
     public static Broker open(BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores) {
         return BrokerAssembly.open(config, platform, stores, Optional.empty());
     }
 
     /**
-     * Opens the broker of a node that belongs to a cluster, as {@link #open(BrokerConfig, BrokerPlatform,
-     * CheckpointStore.Opener)} does that of a single node. What the data directory of a single node holds is what the
-     * cluster begins with.
+     * Opens the data directory, recovers its contents and starts the broker of a cluster node. If the directory was
+     * used by a single node, its data becomes the cluster's initial state.
      */
     public static Broker open(
             BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, ClusterSeat seat) {
@@ -157,12 +159,15 @@ public final class Broker implements Closeable {
         return queues;
     }
 
-    /** As far as this node knows. */
+    /** Returns whether the group is a queue group, according to this node's possibly stale state. */
     public boolean isQueueGroup(String name) {
         return shards.state().settings(name).isQueue();
     }
 
-    /** Whether this node knows a group; another one may have answered already that it is there. */
+    /**
+     * Returns whether the group exists in this node's state. The state can lag, so another node may already have
+     * reported that the group exists.
+     */
     public boolean knowsGroup(String name) {
         return shards.state().hasGroup(name);
     }
@@ -175,46 +180,58 @@ public final class Broker implements Closeable {
         return shredder;
     }
 
-    /** Users, tokens and rules. */
+    /** Returns the store of users, tokens and access rules. */
     public AccessEntries accessEntries() {
         return accessEntries;
     }
 
-    /** Which node of the cluster has the catalog; this one where there is no cluster. */
+    /** Returns the leadership of the catalog shard. A single node is always the leader. */
     public Leadership leadership() {
         return leadership;
     }
 
-    /** Which nodes lead the shards, in their order; the first is that of {@link #leadership}. */
+    /** Returns the leadership of each shard, in shard order. The first element is the catalog shard's. */
     public List<Leadership> leaderships() {
         return shards.all().stream().map(Shard::leadership).toList();
     }
 
     /**
-     * Which node serves the readers of a group.
+     * Returns the leadership of the shard whose leader is the coordinator for the given name.
      *
-     * @param name of the group, or of the topic of who reads alone
+     * @param name the group name, or the topic name for a consumer without a group
      */
     public Leadership home(String name) {
         return shards.home(name).leadership();
     }
 
-    /** Whether this node knows all of these topics; another one may have answered already that they are there. */
+    /**
+     * Returns whether all the topics exist in this node's state. The state can lag, so another node may already have
+     * reported that they exist.
+     */
     public boolean knowsTopics(List<String> names) {
         return names.stream().allMatch(name -> shards.state().topic(name).isPresent());
     }
 
-    /** Whether {@link #home} depends on the name. */
+    /**
+     * Returns whether group coordinators are spread over the shards by name. If false, the catalog's leader coordinates
+     * all groups.
+     */
     public boolean spreadsReaders() {
         return shards.spreadsReaders();
     }
 
-    /** Whether this node sends its clients' consumers all messages itself, and asks their homes only what they are to read. */
+    /**
+     * Returns whether this node delivers all partitions to its consumers from its own replicas, and contacts the group
+     * coordinator only for the assignment.
+     */
     public boolean feedsConsumers() {
         return takesMessagesAnywhere() && consumers.feedsAll();
     }
 
-    /** Whether this node takes messages also where it does not lead; else they are for {@link #leadership}'s leader. */
+    /**
+     * Returns whether this node accepts publishes even when it is not the leader. If false, publishes must go to the
+     * catalog's leader.
+     */
     public boolean takesMessagesAnywhere() {
         return shards.count() > 1
                 && seat.filter(ClusterSeat::isMember).isPresent()
@@ -222,8 +239,8 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Completes when this node has applied everything that was acknowledged by any node before; at once where there is no
-     * other. Fails where a shard commits nothing.
+     * Returns a future that completes when this node has applied everything that any node acknowledged before this
+     * call. The future completes immediately on a single node, and fails if a shard cannot commit.
      */
     public CompletableFuture<Void> caughtUp() {
         return shards.caughtUp();
@@ -234,8 +251,8 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Says in its health that this broker is going, has another node lead where there is one, ends all subscriptions and
-     * all waiting for messages, and takes no new ones; everything else goes on.
+     * Prepares for shutdown: marks the node as not ready, transfers leadership to other nodes, ends all subscriptions
+     * and long polls, and rejects new ones. Other operations keep working.
      */
     public void drain() {
         status.closing();
@@ -246,16 +263,17 @@ public final class Broker implements Closeable {
         queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
     }
 
-    /** Completes when {@link #drain} has told the last subscriber. */
+    /** Returns a future that completes when {@link #drain} has notified every subscriber. */
     public CompletableFuture<Void> drained() {
         return consumers.drained();
     }
 
     /**
-     * Ends all subscriptions, finishes what was submitted, takes a last checkpoint, so that the next start is quick, and
-     * closes everything. May be called twice.
+     * Ends all subscriptions, completes submitted commands, takes a final checkpoint to speed up the next start, and
+     * releases all resources. Idempotent.
      *
-     * @throws IOException also where that takes too long; the data directory stays locked then, since something may still write to it
+     * @throws IOException if closing fails or times out; the data directory then stays locked, because a thread may
+     *     still be writing to it
      */
     @Override
     public void close() throws IOException {

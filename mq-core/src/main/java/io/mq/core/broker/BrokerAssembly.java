@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts a broker together from its parts, in the order in which they need each other. */
+/** Creates the components of a broker in dependency order and wires them together. */
 final class BrokerAssembly {
 
     private static final Logger LOG = System.getLogger(BrokerAssembly.class.getName());
@@ -51,10 +51,10 @@ final class BrokerAssembly {
     private final Figures figures = new Figures();
     private final Damage damage = new Damage();
 
-    /** The checkpoint stores that are open, to be closed if the start fails. */
+    /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
 
-    /** Null until the shards are open. */
+    /** Null until the data of all shards has been recovered. */
     private MetadataMemory metadata;
 
     private BrokerAssembly(
@@ -65,7 +65,8 @@ final class BrokerAssembly {
         this.directory = directory;
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
-        // The cache evicts by itself, and is full after the first few batches.
+        // Charge the tail cache's whole share up front. The cache fills up after a few batches and evicts entries to
+        // stay within its size.
         memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
         this.recoveryMemory = new RecoveryMemory(config.memory().heapBytes());
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
@@ -225,7 +226,8 @@ final class BrokerAssembly {
                 shards,
                 level -> seat.isEmpty() || seat.get().isKnownToAll(level),
                 config.upgradeDelay(),
-                // With a master key, messages must not stay in plain text for the length of the delay.
+                // If a master key is configured, skip the upgrade delay. Otherwise messages would be stored unencrypted
+                // until the delay ends.
                 keyring.masterKeyId().isPresent() ? Levels.SECURITY : Levels.FIRST,
                 platform.nanoClock());
         Topics topics =

@@ -15,7 +15,7 @@ import io.mq.core.seal.MasterSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Everything that a broker is told at its start. */
+/** The configuration of a broker, fixed at startup. */
 public record BrokerConfig(
         Path dataDirectory,
         ShardDataConfig data,
@@ -29,10 +29,15 @@ public record BrokerConfig(
         Duration upgradeDelay,
         MasterSecrets masterKeys) {
 
-    /** Up to this size, a small entry of the replicated log costs about as much as a large one. */
+    /**
+     * The size up to which commands are batched into one Raft log entry. Below this size, the cost of an entry hardly
+     * depends on its size.
+     */
     private static final int ENTRY_BYTES_MAX = 1 << 20;
 
-    /** While this many entries are in flight, commands that arrive are gathered for the next entry. */
+    /**
+     * The maximum number of Raft log entries in flight. At this limit, new commands are batched into the next entry.
+     */
     private static final int ENTRIES_IN_FLIGHT_MAX = 4;
 
     public BrokerConfig {
@@ -48,26 +53,27 @@ public record BrokerConfig(
     }
 
     /**
-     * Sizes of a journal that a node has in common with others.
+     * Returns the size limits for a shard's replicated journal.
      *
-     * @param shards how many of them there are
+     * @param shards the number of shards
      */
     RaftJournalConfig raftJournal(int shards) {
         int commandBytesMax =
                 Math.min(data.journal().commandBytesMax(), limits.batchBytesMax() + Limits.OVERHEAD_BYTES);
         int entryBytesMax = Math.min(ENTRY_BYTES_MAX, commandBytesMax);
-        // A shard that commits nothing must leave some of the node's share to the others.
+        // With several shards, each may use only 3/4 of the node's journal memory, so that a stalled shard cannot
+        // starve the others.
         int queueBytesMax = data.journal().queueBytesMax() / 4 * (shards == 1 ? 4 : 3);
         return new RaftJournalConfig(
                 commandBytesMax, entryBytesMax, Math.max(entryBytesMax, queueBytesMax), ENTRIES_IN_FLIGHT_MAX);
     }
 
-    /** @throws StartupException where values do not go together */
+    /** @throws StartupException if the settings are inconsistent with each other */
     public static BrokerConfig from(Configuration configuration) {
         return from(configuration, Runtime.getRuntime().maxMemory());
     }
 
-    /** The same for a given limit of the heap. */
+    /** Creates the configuration for a given maximum heap size. */
     public static BrokerConfig from(Configuration configuration, long heapBytes) {
         MemoryLimits memory = MemoryLimits.from(configuration, heapBytes);
         return new BrokerConfig(

@@ -29,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Reads for the sampler what the broker keeps anyway, so that no message pays for being watched. */
+/** Supplies the sampler with values that the broker already tracks, so that monitoring adds no cost per message. */
 final class BrokerGauges implements Gauges {
     private static final Logger LOG = System.getLogger(BrokerGauges.class.getName());
 
-    /** Longer than a silent node is waited for. */
+    /** The timeout for describing the cluster. It is longer than the timeout for a single unresponsive node. */
     private static final long PATIENCE_SECONDS = 2;
 
     private final Shards shards;
@@ -44,7 +44,10 @@ final class BrokerGauges implements Gauges {
     private final Optional<ClusterSeat> seat;
     private final InstantSource clock;
 
-    /** Of the messages at which groups stood at the last reading: the disk is asked once for each. */
+    /**
+     * Caches the append time of each group's oldest unconsumed messages from the previous sample, so that each time is
+     * read from disk only once.
+     */
     private Map<Place, Long> appendTimes = Map.of();
 
     BrokerGauges(
@@ -131,7 +134,10 @@ final class BrokerGauges implements Gauges {
         return new GroupReading(group.group(), group.kind(), presenceOf(group), partitions, group.queues());
     }
 
-    /** A queue knows the time of what it has read ahead to, even where retention has taken that from the log. */
+    /**
+     * Returns the append time of the group's oldest unconsumed message. For a queue group the time is taken from the
+     * backlog, which still has it after retention has deleted the message from the log.
+     */
     private Optional<Long> oldestTime(String group, Topic topic, GroupPartition partition, Map<Place, Long> times) {
         Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());
         return shards.state()
@@ -159,7 +165,9 @@ final class BrokerGauges implements Gauges {
                 group.problems());
     }
 
-    /** For the samplers of other nodes. Unlike the rest, safe for use by any thread. */
+    /**
+     * Returns this node's report for the samplers on other nodes. Unlike the other methods, this one is thread-safe.
+     */
     NodeReport report() {
         return new NodeReport(
                 traffic(),

@@ -3,10 +3,10 @@ package io.mq.core.broker;
 import java.util.List;
 
 /**
- * How the broker is.
+ * The result of a broker health check.
  *
- * @param isLive false where only a restart helps
- * @param isReady whether it takes and delivers messages
- * @param problems what is wrong, in sentences for the operator; may be there in a ready broker too
+ * @param isLive false if only a restart can fix the broker
+ * @param isReady whether the broker accepts and delivers messages
+ * @param problems descriptions of current problems, for the operator; a ready broker can also have problems
  */
 public record BrokerHealth(boolean isLive, boolean isReady, List<String> problems) {}

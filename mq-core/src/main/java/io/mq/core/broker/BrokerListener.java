@@ -4,7 +4,7 @@ import io.mq.core.delivery.DeliveryListener;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.message.Topic;
 
-/** Told of what the broker does, for histograms. Called by many threads; must return at once. */
+/** Receives broker events for histogram metrics. Methods are called concurrently and must not block. */
 public interface BrokerListener extends JournalListener, DeliveryListener {
 
     BrokerListener NONE = new BrokerListener() {
@@ -21,9 +21,9 @@ public interface BrokerListener extends JournalListener, DeliveryListener {
         public void checkpointed(long nanos) {}
     };
 
-    /** A batch was acknowledged, so long after it was submitted. */
+    /** Called when a batch is acknowledged. {@code nanos} is the time since the batch was submitted. */
     void published(int messages, int bytes, long nanos);
 
-    /** A checkpoint is complete; it took so long. */
+    /** Called when a checkpoint completes. {@code nanos} is its duration. */
     void checkpointed(long nanos);
 }

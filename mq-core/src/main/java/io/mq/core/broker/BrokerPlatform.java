@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a broker runs on: everything that a test may want to be another.
+ * The broker's dependencies on its environment, which tests can replace.
  *
- * @param clock gives messages their time; no safety rests on it
- * @param nanoClock monotonic, for time spans
- * @param newNodeId names a node at its first start
- * @param leadership of a node that has no seat in a cluster
+ * @param clock the wall clock for message timestamps; data safety does not depend on it
+ * @param nanoClock a monotonic clock for measuring durations
+ * @param newNodeId generates the node id at the first start
+ * @param leadership the leadership to use when the node is not in a cluster
  */
 public record BrokerPlatform(
         Disk disk,
@@ -28,7 +28,7 @@ public record BrokerPlatform(
         BrokerListener listener,
         Leadership leadership) {
 
-    /** The machine as it is. */
+    /** Returns a platform that uses the real file system and the system clocks. */
     public static BrokerPlatform real(BrokerListener listener) {
         return new BrokerPlatform(
                 new NioDisk(),

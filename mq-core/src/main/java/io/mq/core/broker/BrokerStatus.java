@@ -19,13 +19,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * How the broker is and what it has done, for health checks, metrics and people.
+ * Reports the broker's health and statistics to health checks, metrics and operators.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class BrokerStatus {
 
-    /** A checkpoint that is this many intervals late is a problem. */
+    /** The health check reports a problem if the last checkpoint is older than this many checkpoint intervals. */
     private static final int LATE_CHECKPOINTS = 10;
 
     private static final String DAMAGED_REPLICA =
@@ -81,7 +81,7 @@ public final class BrokerStatus {
         isClosing = true;
     }
 
-    /** Looks at everything that can go wrong; cheap enough to be called often. */
+    /** Runs all health checks. They are cheap, so this method may be called often. */
     public BrokerHealth health() {
         List<String> problems = new ArrayList<>();
         boolean isLive = shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
@@ -110,20 +110,21 @@ public final class BrokerStatus {
     }
 
     /**
-     * Adds what is wrong in the node but not with the broker, which stays ready.
+     * Registers a source of problems from outside the broker. These problems appear in the health report but do not
+     * affect readiness.
      *
-     * @param source is asked often, by any thread
+     * @param source called often and from any thread
      */
     public void addProblemsOf(Supplier<List<String>> source) {
         others.add(source);
     }
 
-    /** Says what is no problem today, and may become one: health stays as it is. */
+    /** Adds a warning about a condition that may become a problem. Warnings do not affect health. */
     public void warn(String text) {
         warnings.add(text);
     }
 
-    /** In sentences, with the next step in each. */
+    /** Returns the warnings for the operator. Each includes the recommended action. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
@@ -146,7 +147,7 @@ public final class BrokerStatus {
         return seat.map(ClusterSeat::nodeId).orElseGet(directory::nodeId);
     }
 
-    /** This node as it would describe itself to a cluster. */
+    /** Returns this node's entry for a cluster description. */
     ClusterDescription.Node asNode() {
         return new ClusterDescription.Node(
                 new NodeAddresses(nodeId(), "", ""),
@@ -158,7 +159,7 @@ public final class BrokerStatus {
                 health().problems());
     }
 
-    /** Where this node listens for gRPC; empty before it does. */
+    /** Returns the addresses of this node's gRPC server. The list is empty until the server is listening. */
     public List<InetSocketAddress> grpcAddresses() {
         return grpcAddresses;
     }
@@ -167,12 +168,14 @@ public final class BrokerStatus {
         grpcAddresses = List.copyOf(addresses);
     }
 
-    /** The version of mq. */
     public String version() {
         return version;
     }
 
-    /** What this node keeps to, for the sake of older versions: see {@link io.mq.core.command.Levels}. */
+    /**
+     * Returns the feature level in effect, which limits what this node writes so that older versions can read it. See
+     * {@link io.mq.core.command.Levels}.
+     */
     public int featureLevel() {
         return shards.catalog().state().level().level();
     }
@@ -181,7 +184,7 @@ public final class BrokerStatus {
         return directory.root();
     }
 
-    /** What the last start had to make up for. */
+    /** Returns statistics about the recovery at startup, summed over all shards. */
     public RecoverySummary recovery() {
         return shards.all().stream()
                 .map(shard -> shard.data().recovery())
@@ -189,7 +192,7 @@ public final class BrokerStatus {
                 .orElseThrow();
     }
 
-    /** The age of the oldest of the shards' last checkpoints. */
+    /** Returns the longest time for which any shard has gone without a checkpoint. */
     public Duration checkpointAge() {
         return Duration.ofNanos(shards.all().stream()
                 .mapToLong(shard -> shard.data().checkpointer().ageNanos())
@@ -197,7 +200,7 @@ public final class BrokerStatus {
                 .orElseThrow());
     }
 
-    /** Journal bytes that a restart would have to replay now. */
+    /** Returns the number of journal bytes that a restart would have to replay now. */
     public long replayableJournalBytes() {
         return shards.all().stream()
                 .mapToLong(shard -> shard.data().checkpointer().uncoveredBytes(shard.journal()))
@@ -212,27 +215,27 @@ public final class BrokerStatus {
         return diskSpace.isFull();
     }
 
-    /** Producers with a number that are remembered. */
+    /** Returns the number of idempotent producers that the broker tracks. */
     public int producers() {
         return shards.catalog().state().producers().size();
     }
 
-    /** Open subscriptions. */
+    /** Returns the number of open subscriptions, including those of queue groups. */
     public int subscriptions() {
         return subscriptions.count() + queues.dispatchers().count();
     }
 
-    /** What this node does for consumers. */
+    /** Returns this node's subscription count and delivery rate. */
     public Delivery delivery() {
         return new Delivery(subscriptions(), Math.round(figures.deliveredPerSecond()));
     }
 
-    /** Places at which stored bytes were found damaged since the start. */
+    /** Returns the number of distinct corrupt locations found in stored data since startup. */
     public int damages() {
         return damage.reports().size();
     }
 
-    /** How often everything stored has been re-read and checked since the start. */
+    /** Returns the number of complete passes that the scrubber has made over the stored data since startup. */
     public long scrubPasses() {
         return scrubber.passes();
     }
@@ -241,7 +244,7 @@ public final class BrokerStatus {
         return seals.status();
     }
 
-    /** This node's part in its cluster; empty where it belongs to none. */
+    /** Returns this node's cluster metrics, or empty if the node is not in a cluster. */
     public Optional<ClusterFigures> cluster() {
         return seat.map(ClusterSeat::figures);
     }

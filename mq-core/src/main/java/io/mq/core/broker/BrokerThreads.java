@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * All threads of a broker. They are its own and not the container's, because a container interrupts its threads when it
- * stops, and an interrupt inside a file operation makes the JDK close the file for everyone.
+ * The thread pools of a broker. The broker does not use container-managed threads, because the container interrupts
+ * them at shutdown. An interrupt during file I/O makes the JDK close the file channel for all its users.
  *
- * @param delivery read stored messages and hand them to subscribers
- * @param upkeep checkpoints, retention, scrubbing
- * @param sampler reads the figures of the overview
- * @param search searches topics, so that no consumer waits for that
- * @param tail follows the ends of topics, so that no tail waits for a search
- * @param journalFiles prepares the journal's files; on its own, since the writer may wait for it
+ * @param delivery reads stored messages and delivers them to subscribers
+ * @param upkeep runs maintenance tasks such as checkpoints, retention and scrubbing
+ * @param sampler samples the statistics for the overview
+ * @param search runs topic searches, so that they do not delay consumers
+ * @param tail runs live tails of topics, so that searches do not delay them
+ * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
 record BrokerThreads(
         ExecutorService delivery,
@@ -32,10 +32,13 @@ record BrokerThreads(
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
 
-    /** One may be busy with a long checkpoint and one with a segment while the third watches the disk. */
+    /**
+     * Three threads, so that disk space checks still run while one thread takes a long checkpoint and another processes
+     * a segment.
+     */
     private static final int UPKEEP_THREADS = 3;
 
-    /** Searches of small batches take no more processors than this, however many ask. */
+    /** Limits the CPU cores used by searches over small batches, regardless of the number of concurrent searches. */
     private static final int SEARCH_THREADS = 2;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -63,7 +66,10 @@ record BrokerThreads(
         };
     }
 
-    /** Lets upkeep, sampling and searches finish what they do, and starts nothing more of them. */
+    /**
+     * Stops the maintenance, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
+     * repeated.
+     */
     void stopUpkeep() {
         stop(upkeep);
         stop(sampler);
@@ -71,14 +77,17 @@ record BrokerThreads(
         stop(tail);
     }
 
-    /** Lets everything finish, without interrupting anything. */
+    /** Stops all thread pools and waits for running tasks, without interrupting them. */
     void stop() {
         stopUpkeep();
         stop(delivery);
         stop(journalFiles);
     }
 
-    /** Waits even where the caller is interrupted: what runs works on files that the caller is about to give back. */
+    /**
+     * Shuts down an executor and waits for it, even if the caller is interrupted. The running tasks use files that the
+     * caller is about to close.
+     */
     private static void stop(ExecutorService executor) {
         executor.shutdown();
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();

@@ -12,16 +12,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Charges a shard's commands to memory shares that all shards of the node use: the commands themselves until they are
- * answered, and the metadata that they add.
+ * A journal wrapper that enforces the node-wide memory budget. It charges each command until the command completes, and
+ * also charges the metadata that the command adds.
  */
 record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
         implements Journal {
 
-    /** The objects around a command: its futures, its place in the queue and its caller's state. */
+    /** The estimated heap overhead of a pending command: its futures, its queue entry and the caller's state. */
     private static final int OVERHEAD_BYTES = 400;
 
-    /** Larger commands leave a sixteenth of the share free, so that commits and settlements pass a flood of messages. */
+    /**
+     * Commands above this size may use only 15/16 of the journal's memory share. The rest lets offset commits and
+     * settlements proceed during a flood of publishes.
+     */
     private static final int SMALL_BYTES = 16 << 10;
 
     @Override
@@ -37,7 +40,8 @@ record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, 
             memory.release(bytes);
             return CompletableFuture.failedFuture(e);
         }
-        // A dependent future would wrap failures in a CompletionException, which callers of a journal do not expect.
+        // Complete a separate future. A dependent future would wrap failures in a CompletionException, which the
+        // journal's callers do not expect.
         CompletableFuture<R> answer = new CompletableFuture<>();
         var unused = journal.submit(command).whenComplete((result, failure) -> {
             memory.release(bytes);

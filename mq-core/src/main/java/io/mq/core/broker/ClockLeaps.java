@@ -6,14 +6,16 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * Notices where the wall clock gets ahead of the time that has passed: what was used just before then seems to have been idle
- * ever since.
+ * Detects forward jumps of the wall clock by comparing it with the monotonic clock. After such a jump, recently active
+ * producers would wrongly appear idle.
  *
- * <p>Not thread-safe; to be asked regularly.
+ * <p>Not thread-safe. {@link #isWithin} must be called regularly.
  */
 final class ClockLeaps {
 
-    /** More than a clock that is only corrected gains from one look to the next, even in a day. */
+    /**
+     * A larger gain between two checks counts as a jump. Normal clock correction gains less than this, even in a day.
+     */
     private static final Duration CORRECTION_MAX = Duration.ofMinutes(1);
 
     private final InstantSource clock;
@@ -24,7 +26,7 @@ final class ClockLeaps {
     private boolean hasLeapt;
     private long leaptNanos;
 
-    /** @param nanoClock monotonic */
+    /** @param nanoClock a monotonic clock */
     ClockLeaps(InstantSource clock, LongSupplier nanoClock) {
         this.clock = clock;
         this.nanoClock = nanoClock;
@@ -32,7 +34,7 @@ final class ClockLeaps {
         this.seenNanos = nanoClock.getAsLong();
     }
 
-    /** Whether the clock has leapt ahead within this time. */
+    /** Returns whether the wall clock has jumped forward within the given period. */
     boolean isWithin(Duration last) {
         Instant now = clock.instant();
         long nanos = nanoClock.getAsLong();

@@ -14,60 +14,68 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What a node's membership in a cluster is to its broker. */
+/** This node's membership in a cluster, as seen by the broker. The clustering layer implements this interface. */
 public interface ClusterSeat {
 
-    /** What the node is called in its cluster. */
+    /** Returns this node's name in the cluster. */
     String nodeId();
 
-    /** Says, before anything else, which master keys the node was given. */
+    /** Reports the ids of the master keys configured on this node. The broker calls this method first. */
     void hasMasterKeys(Set<Long> ids);
 
-    /** How many shards the cluster has. */
+    /** Returns the number of shards in the cluster. */
     int shards();
 
     /**
-     * Makes a log that the node has in common with the others; called once for each shard, in their order.
+     * Returns the opener for a shard's Raft log. Called once per shard, in shard order.
      *
-     * @param shard from 0 on
-     * @param checkpoint what this node has by itself
-     * @param entryBytesMax of the largest entry
+     * @param shard the zero-based shard number
+     * @param checkpoint the log position up to which this node has recovered from local storage
+     * @param entryBytesMax the maximum size of a log entry
      */
     RaftLog.Opener log(DataDirectory directory, int shard, LogPosition checkpoint, int entryBytesMax);
 
     /**
-     * Called once, when the state of all shards is there and follows their logs.
+     * Called once, after all shards have been recovered and connected to their Raft logs.
      *
-     * @throws StartupException where the node cannot meet the others, or may not
-     * @throws IOException where the log cannot be read
+     * @throws StartupException if the node cannot join the cluster or is not allowed to
+     * @throws IOException if a Raft log cannot be read
      */
     void opened(List<ShardData> shards) throws IOException;
 
-    /** Called once, when the broker serves: what it says of itself is for the other nodes to ask. */
+    /**
+     * Called once, when the broker starts serving. Supplies the status and report that other nodes can request from
+     * this node.
+     */
     void serving(BrokerStatus status, Supplier<NodeReport> report);
 
-    /** Asks the other nodes, and waits a moment for them. Those that do not answer are left out. */
+    /** Requests the reports of the other nodes and waits briefly for them. Nodes that do not respond are omitted. */
     Map<String, NodeReport> reportsOfOthers();
 
-    /** Who leads a shard. */
+    /** Returns the leadership of the given shard. */
     Leadership leadership(int shard);
 
-    /** Whether this node's replicas have votes, as far as it knows. */
+    /** Returns whether this node has been admitted as a member of the cluster, as far as it knows. */
     boolean isMember();
 
     ClusterOperations operations();
 
     ClusterFigures figures();
 
-    /** Has another node lead before this one goes, if there is one; waits for that, but not for long. */
+    /**
+     * Transfers this node's leaderships to other nodes before shutdown, if possible. Blocks for a short, bounded time.
+     */
     void drain();
 
-    /** Whether each node that keeps a replica is there, and each that is there knows a {@linkplain io.mq.core.command.Levels feature level}. */
+    /**
+     * Returns whether every node with a replica is reachable, and every reachable node supports the given
+     * {@linkplain io.mq.core.command.Levels feature level}.
+     */
     boolean isKnownToAll(int featureLevel);
 
-    /** Whether each node that keeps a replica is there, and each that is there was given a master key. */
+    /** Returns whether every node with a replica is reachable, and every reachable node has the given master key. */
     boolean isMasterKeyKnownToAll(long masterKeyId);
 
-    /** What keeps the node from taking part, in sentences for the operator; empty where it does. */
+    /** Returns the problems that keep this node from participating in the cluster, as messages for the operator. */
     List<String> problems();
 }

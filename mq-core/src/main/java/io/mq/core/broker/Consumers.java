@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Has messages sent to subscribers, alone or as members of a consumer group.
+ * Opens subscriptions for standalone consumers and for members of consumer groups.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Consumers {
 
@@ -31,7 +31,10 @@ public final class Consumers {
     private final Limits limits;
     private final Supplier<String> nodeId;
 
-    /** The number in the name that was given last. Members keep their names over a restart of this node, so it begins with the time. */
+    /**
+     * The counter for generated consumer ids. It is seeded from the clock to avoid duplicates, because consumers keep
+     * their ids when this node restarts.
+     */
     private final AtomicLong unnamed;
 
     Consumers(
@@ -54,9 +57,9 @@ public final class Consumers {
     }
 
     /**
-     * Starts sending messages to a subscriber.
+     * Starts delivering messages to a subscriber.
      *
-     * @throws BrokerException where a name is invalid, the topic or partition does not exist, or a limit is reached
+     * @throws BrokerException if a name is invalid, the topic or partition does not exist, or a limit is reached
      */
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
         if (!request.hasGroup()) {
@@ -74,10 +77,10 @@ public final class Consumers {
     }
 
     /**
-     * Opens a feed, which sends nothing until it is told which partitions.
+     * Opens a fetch session. The session delivers nothing until partitions are added to it.
      *
-     * @param shard as in {@link Duty.Feeding}
-     * @throws BrokerException as {@link #subscribe} does
+     * @param shard see {@link Duty.Feeding}
+     * @throws BrokerException for the same reasons as {@link #subscribe}
      */
     public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
         if (request.hasGroup()) {
@@ -92,7 +95,10 @@ public final class Consumers {
         return subscriptions.feed(request, shard, subscriber, shards::caughtUp);
     }
 
-    /** Whether this node can feed a consumer all of its partitions, whoever leads them. */
+    /**
+     * Returns whether this node can deliver any partition from its own replicas, even if another node leads the
+     * partition.
+     */
     boolean feedsAll() {
         return shards.spreadsReaders() && homes.followsAll();
     }
@@ -113,17 +119,17 @@ public final class Consumers {
         }
     }
 
-    /** A name for a consumer that has none. */
+    /** Generates an id for a consumer that did not provide one. */
     public String newId() {
         return "%s-consumer-%d".formatted(nodeId.get(), unnamed.incrementAndGet());
     }
 
-    /** Ends all subscriptions and takes no new ones. */
+    /** Ends all subscriptions and rejects new ones. */
     void drain() {
         subscriptions.endAll(BrokerException.shuttingDown("subscribe elsewhere or after its restart"));
     }
 
-    /** Completes when {@link #drain} has told the last subscriber. */
+    /** Returns a future that completes when {@link #drain} has notified every subscriber. */
     CompletableFuture<Void> drained() {
         return subscriptions.allEnded();
     }

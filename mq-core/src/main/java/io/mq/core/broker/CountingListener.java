@@ -3,7 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.delivery.DeliveryListener;
 import io.mq.core.message.Topic;
 
-/** Counts deliveries by topic and passes them on. */
+/** Updates the per-topic delivery counters and forwards each event to the next listener. */
 record CountingListener(Figures figures, DeliveryListener next) implements DeliveryListener {
 
     @Override

@@ -7,12 +7,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Remembers stored bytes that could not be read or failed their check. Safe for use by any thread. */
+/** Records reports of stored data that was unreadable or failed its checksum. Thread-safe. */
 public final class Damage {
 
     private static final Logger LOG = System.getLogger(Damage.class.getName());
 
-    /** Reports beyond this many say nothing new. */
+    /** The maximum number of reports kept. Further reports would not help the operator. */
     private static final int REPORTS_MAX = 100;
 
     /** Guarded by itself. */
@@ -26,7 +26,7 @@ public final class Damage {
         }
     }
 
-    /** What was found since the start, each place once. */
+    /** Returns the distinct corruption reports since startup. */
     public List<String> reports() {
         synchronized (reports) {
             return List.copyOf(reports);

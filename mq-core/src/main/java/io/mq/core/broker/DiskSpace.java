@@ -12,30 +12,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether there is room to take more messages. Publishing stops while some disk is left, so that commits, checkpoints
- * and retention go on, and starts again by itself. Safe for use by any thread.
+ * Tracks whether the disk has space for more messages. Publishing stops before the disk is completely full, so that
+ * offset commits, checkpoints and retention keep working. It resumes automatically when space is freed. Thread-safe.
  */
 public final class DiskSpace {
 
     private static final Logger LOG = System.getLogger(DiskSpace.class.getName());
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** Enough for a checkpoint's transaction and the database's log files. */
+    /** The disk space needed for a checkpoint's transaction and the database's log files. */
     private static final long CHECKPOINT_BYTES = 32 << 20;
 
     private final DataDirectory directory;
     private final long freeBytesMin;
 
-    /** Whether applied messages already wait for the disk. */
+    /** Returns true if applied messages are already waiting in memory because the disk is full. */
     private final BooleanSupplier isStorageStalled;
 
-    /** What a message takes at the most: its place in the journal and in its segment. */
+    /** A message is written at most twice: to the journal and to its segment. */
     private static final int COPIES = 2;
 
-    /** Taken since the disk was last looked at. */
+    /** The number of bytes accepted for writing since the last {@link #refresh}. */
     private final AtomicLong taken = new AtomicLong();
 
-    /** Taken between the last two looks: some of it may have been on its way to the disk at the second. */
+    /**
+     * The number of bytes accepted between the last two refreshes. They still count against the free space, because
+     * some may not have been written when the last refresh measured it.
+     */
     private volatile long takenBefore;
 
     private volatile boolean isLow;
@@ -47,7 +50,7 @@ public final class DiskSpace {
         this.isStorageStalled = isStorageStalled;
     }
 
-    /** Looks at the disk; to be called several times a second. */
+    /** Measures the free disk space. Must be called several times per second. */
     void refresh() throws IOException {
         takenBefore = taken.getAndSet(0);
         usableBytes = directory.usableBytes();
@@ -69,22 +72,25 @@ public final class DiskSpace {
         return isLow || isStorageStalled.getAsBoolean() || isRunningLow();
     }
 
-    /** A fast producer fills a small disk between two looks at it. */
+    /**
+     * Estimates whether recent writes have pushed the free space below the minimum. A fast producer can fill a small
+     * disk between two refreshes.
+     */
     private boolean isRunningLow() {
         return freeBytesMin > 0 && usableBytes - COPIES * (taken.get() + takenBefore) < freeBytesMin;
     }
 
-    /** So many bytes are going to be written. */
+    /** Records that the given number of bytes is about to be written. */
     void take(int bytes) {
         taken.addAndGet(bytes);
     }
 
-    /** Bytes that may still be written, when last looked. */
+    /** Returns the free disk space in bytes, as of the last refresh. */
     public long usableBytes() {
         return usableBytes;
     }
 
-    /** @throws BrokerException {@link Reason#DISK_FULL} */
+    /** @throws BrokerException {@link Reason#DISK_FULL} if the disk has no space for new messages */
     void requireRoom() {
         if (isFull()) {
             throw full();
@@ -92,9 +98,11 @@ public final class DiskSpace {
     }
 
     /**
-     * For writes that let more space be freed, and may therefore go below the minimum of free space.
+     * Checks for space for a write that lets retention free more space. Such a write may go below the configured
+     * minimum of free space.
      *
-     * @throws BrokerException {@link Reason#DISK_FULL} where they would leave no space for the checkpoint that frees it
+     * @throws BrokerException {@link Reason#DISK_FULL} if the write would leave too little space for the checkpoint
+     *     that deletes the old files
      */
     void requireReserve(int bytes) {
         long left = usableBytes - COPIES * (taken.get() + takenBefore + bytes);

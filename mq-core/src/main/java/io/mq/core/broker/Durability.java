@@ -1,13 +1,13 @@
 package io.mq.core.broker;
 
-/** What an acknowledged message survives. In ascending order of strength. */
+/** The kind of failure that an acknowledged message survives. The constants are ordered from weakest to strongest. */
 public enum Durability {
-    /** The end of the process, by whatever signal. */
+    /** The message survives a crash or kill of the broker process. */
     WRITTEN,
 
-    /** The loss of power. */
+    /** The message survives a power failure. */
     FSYNCED,
 
-    /** The loss of a minority of the cluster's nodes with their disks. */
+    /** The message survives the loss of a minority of the cluster's nodes, including their disks. */
     REPLICATED
 }

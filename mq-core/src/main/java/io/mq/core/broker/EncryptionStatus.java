@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How far the encryption of what is stored has come.
+ * The status of encryption at rest on this node.
  *
- * @param isComplete whether all shards encrypt what they are sent
- * @param isAwaited whether nothing is taken before it has begun
- * @param isReadable whether this node has the master key of what is stored
- * @param plainBytes what was stored before and has yet to be encrypted; empty where that is not known yet
- * @param formerKeys topics' keys that another master key wraps than the present one
- * @param problems in sentences for the operator
+ * @param isComplete whether all shards encrypt new messages
+ * @param isAwaited whether a new cluster rejects topic creation because encryption has not started yet
+ * @param isReadable whether this node has the master keys that the shards use
+ * @param plainBytes the size of older data that is not encrypted yet; empty until it has been measured
+ * @param formerKeys the number of topic keys that are still wrapped by a previous master key
+ * @param problems descriptions of current problems, for the operator
  */
 public record EncryptionStatus(
         boolean isComplete,

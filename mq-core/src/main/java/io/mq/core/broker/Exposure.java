@@ -11,12 +11,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What others on the network may do with a node that listens to more than its own machine. */
+/** Detects insecure settings on a node that listens on a non-loopback address. */
 public final class Exposure {
 
     private Exposure() {}
 
-    /** What the operator is to be told, in a sentence with the next step; empty where the node is reached by nobody else. */
+    /**
+     * Returns a warning that names the risks and how to fix them. Returns empty if the node is secured or listens only
+     * on loopback.
+     */
     public static Optional<String> warning(Configuration configuration) {
         List<HostAndPort> open = Stream.of(NodeSettings.ADDR, NodeSettings.HTTP_ADDR)
                 .map(configuration::get)

@@ -8,16 +8,22 @@ import io.mq.core.error.Reason;
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
 
-/** Adds up what one fetch loads. Each method throws {@link Reason#BROKER_BUSY} if the caller's budget has no room. */
+/**
+ * Tracks the memory used by one fetch request. Each method throws {@link Reason#BROKER_BUSY} if the caller's memory
+ * budget is exceeded.
+ */
 final class FetchMemory {
 
-    /** The objects of a decoded message, and its members other than the content in a response. */
+    /** The estimated overhead per message: the decoded objects, plus the metadata fields in the response. */
     private static final int MESSAGE_BYTES = 512;
 
-    /** The objects of a decoded header. */
+    /** The estimated heap overhead of a decoded header. */
     private static final int HEADER_BYTES = 160;
 
-    /** Headers are decoded to strings, and JSON escapes a character with up to six. */
+    /**
+     * The memory needed per header byte. Headers are decoded to strings, and JSON escaping can expand one character to
+     * six.
+     */
     private static final int HEADER_COPIES = 8;
 
     private final LongPredicate budget;
@@ -52,7 +58,10 @@ final class FetchMemory {
         return message;
     }
 
-    /** Content lies in what was loaded, unless it comes from the batch cache. */
+    /**
+     * Checks the total against the budget. Message content normally shares the loaded buffers, so only the larger of
+     * the two sizes counts. Content can be larger if it comes from the batch cache.
+     */
     private void check() {
         if (!budget.test(Math.max(loadedBytes, contentBytes) + overheadBytes)) {
             throw BrokerException.of(Reason.BROKER_BUSY, "there is no memory for these messages now; try again later");

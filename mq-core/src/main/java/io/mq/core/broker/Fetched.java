@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Messages that were read on request.
+ * The messages returned by a fetch request.
  *
- * @param start the first offset that is kept
- * @param end the offset that the next message gets
+ * @param start the partition's oldest retained offset
+ * @param end the offset that the partition's next message will get
  */
 public record Fetched(Topic topic, PartitionId partition, long start, long end, List<Message> messages) {
 

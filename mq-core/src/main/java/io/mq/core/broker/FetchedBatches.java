@@ -4,15 +4,15 @@ import io.mq.batch.RecordBatch;
 import java.nio.ByteBuffer;
 
 /**
- * Batches that were read on request.
+ * The batches returned by a fetch request.
  *
- * @param batches as they are stored, one after the other
- * @param start the first offset that is kept
- * @param end the offset that the next message gets
+ * @param batches the concatenated batches, in storage format
+ * @param start the partition's oldest retained offset
+ * @param end the offset that the partition's next message will get
  */
 public record FetchedBatches(ByteBuffer batches, long start, long end) {
 
-    /** How many messages the batches hold. */
+    /** Returns the total number of messages in the batches. */
     public int messages() {
         int messages = 0;
         for (int at = batches.position(); at < batches.limit(); ) {

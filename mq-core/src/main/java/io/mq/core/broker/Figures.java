@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The counters of every topic, and of what another node does for this one. Safe for use by any thread. */
+/** Holds this node's counters for each topic and for forwarded calls. Thread-safe. */
 public final class Figures {
 
     private final Map<Integer, TopicFigures> byTopic = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ public final class Figures {
         byTopic.remove(topic.id());
     }
 
-    /** Messages per second to consumers of all topics, averaged over the last ten seconds or so. */
+    /** Returns the messages delivered per second over all topics, averaged over about ten seconds. */
     double deliveredPerSecond() {
         return byTopic.values().stream()
                 .mapToDouble(TopicFigures::deliveredPerSecond)
@@ -36,7 +36,7 @@ public final class Figures {
         byTopic.values().forEach(figures -> figures.sample(secondsSinceLast));
     }
 
-    /** Messages in and out since the start, by the topic's id. */
+    /** Returns the number of messages published and delivered since startup, by topic id. */
     Map<Integer, Traffic> traffic() {
         Map<Integer, Traffic> traffic = new HashMap<>();
         byTopic.forEach((id, topic) ->

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The journal of a single node.
+ * Replays and opens the file-based journal of a single node.
  *
- * @param directory where its files are
+ * @param directory the directory of the journal files
  */
 record FileJournalSource(JournalConfig config, ShardData.Platform platform, Path directory, JournalListener listener)
         implements JournalSource {
@@ -34,7 +34,7 @@ record FileJournalSource(JournalConfig config, ShardData.Platform platform, Path
         return new Replayed(LogPosition.of(replay.nextIndex() - 1), replay.commands(), replay.bytes());
     }
 
-    /** Deletes what a checkpoint holds all of. */
+    /** Deletes the journal files. A checkpoint must already cover all of their commands. */
     void delete() throws IOException {
         platform.disk().deleteTree(directory);
     }
@@ -51,7 +51,8 @@ record FileJournalSource(JournalConfig config, ShardData.Platform platform, Path
                 platform.threads(),
                 platform.housekeeping(),
                 platform.random(),
-                // They may be from before there was a master key.
+                // Reuse old journal files only without a master key, because they may contain plaintext from before
+                // encryption was enabled.
                 platform.keyring().masterKeyId().isEmpty());
     }
 }

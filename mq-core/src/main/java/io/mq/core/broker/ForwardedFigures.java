@@ -2,7 +2,7 @@ package io.mq.core.broker;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What this node has passed on to the one that leads, since its start. Safe for use by any thread. */
+/** Counts the calls and bytes that this node has forwarded to a leader since startup. Thread-safe. */
 public final class ForwardedFigures {
 
     private final LongAdder calls = new LongAdder();
@@ -12,7 +12,7 @@ public final class ForwardedFigures {
         calls.increment();
     }
 
-    /** @param more of messages, there or back */
+    /** Adds the size of a forwarded request or response. */
     public void bytes(long more) {
         bytes.add(more);
     }

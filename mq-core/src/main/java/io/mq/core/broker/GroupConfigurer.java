@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Changes the settings of consumer groups. Of two changes at once, the later is made to the result of the earlier.
+ * Changes the settings of consumer groups. If two changes race, the second is applied to the result of the first.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class GroupConfigurer {
     private static final int TOPICS_PER_CALL_MAX = 1000;
@@ -42,14 +42,18 @@ public final class GroupConfigurer {
         this.clock = clock;
     }
 
-    /** Creates a group that is not there: a queue group where the change says so, or says what only those have. */
+    /**
+     * Changes a group's settings, and creates the group if necessary. A new group becomes a queue group if the change
+     * requests that or contains a queue-only setting.
+     */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
         return alter(group, change, List.of());
     }
 
     /**
-     * Also starts the group at the oldest message of each topic that it does not read yet. An unknown topic changes nothing. After a
-     * later failure the group may have only some of the topics; repeating the call adds the rest.
+     * Changes a group's settings, and starts the group at the oldest message of each given topic that it does not read
+     * yet. If a topic is unknown, nothing changes. After any other failure the group may have only some of the topics,
+     * and repeating the call adds the rest.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
@@ -94,7 +98,7 @@ public final class GroupConfigurer {
         });
     }
 
-    /** Makes a group that is not there a queue group, and refuses a log group. */
+    /** Ensures that the group is a queue group, creating it if necessary. Fails if it is an existing log group. */
     CompletableFuture<GroupSettings> requireQueue(String group) {
         return configure(group, (before, exists) -> {
             if (!before.isQueue() && exists) {
@@ -112,7 +116,8 @@ public final class GroupConfigurer {
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
         roster.requireValidName(group);
         Shard catalog = shards.catalog();
-        // A queue group has its settings before its offsets, so the offsets are looked at first.
+        // Read the offsets before the settings. A queue group stores its settings first, so in the opposite order a new
+        // queue group could be mistaken for a log group.
         return shards.caughtUp()
                 .thenApply(done -> hasBegun(group))
                 .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))

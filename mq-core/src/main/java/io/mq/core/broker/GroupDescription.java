@@ -12,12 +12,12 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * A consumer group: who is in it and how far it has come.
+ * The members, settings and progress of a consumer group.
  *
- * @param partitions of all topics in which it has members or committed offsets
- * @param problems what keeps it from going on, and what helps, for people; empty as a rule
- * @param createdAt when its first member came; empty for a group that has nothing but offsets
- * @param queues of a queue group, one for each of its topics
+ * @param partitions the partitions of all topics in which the group has members or committed offsets
+ * @param problems messages that explain why the group is stuck and how to fix it; normally empty
+ * @param createdAt when the first member joined; empty for a group that has only offsets
+ * @param queues for a queue group, the statistics for each of its topics
  */
 public record GroupDescription(
         String group,
@@ -35,11 +35,11 @@ public record GroupDescription(
     /**
      * A group's progress in one partition.
      *
-     * @param committed the next offset that the group will read; empty where nothing is committed
-     * @param end the offset that the next message gets
-     * @param lag kept messages that the group has not committed
-     * @param owner the consumer that reads it now
-     * @param position the next offset that the owner will be sent
+     * @param committed the next offset that the group will read; empty if nothing is committed
+     * @param end the offset that the partition's next message will get
+     * @param lag the number of retained messages that the group has not committed
+     * @param owner the consumer to which the partition is currently assigned
+     * @param position the next offset to be delivered to the owner
      */
     public record GroupPartition(
             String topic,
@@ -52,12 +52,12 @@ public record GroupDescription(
             Optional<String> owner,
             OptionalLong position) {}
 
-    /** Uncommitted messages in all partitions. */
+    /** Returns the number of uncommitted messages in all partitions. */
     public long lag() {
         return partitions.stream().mapToLong(GroupPartition::lag).sum();
     }
 
-    /** What somebody may see of it. */
+    /** Returns a copy that contains only the topics that the caller is allowed to see. */
     public GroupDescription restrictedTo(Predicate<String> seesTopic) {
         return new GroupDescription(
                 group,

@@ -17,10 +17,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * Takes members where this node leads their home's shard, and feeds where it has the messages as soon as they are stored. The
- * readers of a node that stops leading are to find the one that does.
+ * Decides which consumers this node may serve. The node accepts group members if it leads the shard that coordinates
+ * their group, and fetch sessions if its replicas are up to date. When the node loses leadership, it ends the affected
+ * subscriptions so that the consumers reconnect to the new leader.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class GroupHomes implements ReaderHomes {
 
@@ -28,19 +29,29 @@ final class GroupHomes implements ReaderHomes {
 
     private static final String NOT_LEADING = "this node does not lead, or no longer; call again";
 
-    /** A shard that commits nothing for so long must not keep the others' messages from their readers. */
+    /**
+     * How long a new leader waits to catch up with all shards before it serves consumers anyway. One stalled shard must
+     * not block delivery from the others.
+     */
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
 
-    /** Longer than an election takes: a replica without a leader for so long may be cut off from one that the others have. */
+    /**
+     * How long a replica may be without a leader and still serve consumers. An election takes less time, so after this
+     * period the node may be partitioned from the current leader.
+     */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
 
     private final Shards shards;
     private final LongSupplier nanoClock;
 
-    /** Since when this node knows of no leader, by the shard's number; changed under {@code this}. */
+    /**
+     * Maps each shard without a known leader to the time when the leader was lost. Writes are guarded by {@code this}.
+     */
     private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
 
-    /** By the shard's number, whether readers are taken; changed under {@code this}. */
+    /**
+     * Whether this node accepts consumers as their coordinator, by shard number. Writes are guarded by {@code this}.
+     */
     private final AtomicReferenceArray<Boolean> isOpen;
 
     GroupHomes(Shards shards, LongSupplier nanoClock) {
@@ -64,7 +75,11 @@ final class GroupHomes implements ReaderHomes {
                         "shards are read by themselves once the upgrade has ended; call again then"));
     }
 
-    /** @param name of a group, or of the topic of who reads alone */
+    /**
+     * Returns the error for a consumer if this node is not its coordinator, and empty otherwise.
+     *
+     * @param name the group name, or the topic name for a consumer without a group
+     */
     Optional<BrokerException> refusalOfHome(String name) {
         return unless(Boolean.TRUE.equals(isOpen.get(shards.home(name).number())), NOT_LEADING);
     }
@@ -73,7 +88,7 @@ final class GroupHomes implements ReaderHomes {
         return isServed ? Optional.empty() : Optional.of(BrokerException.notLeading(text));
     }
 
-    /** Whether this node's replicas of all shards get what their leaders store, as far as it can tell. */
+    /** Returns whether all of this node's replicas appear to be keeping up with their leaders. */
     boolean followsAll() {
         long now = nanoClock.getAsLong();
         return shards.haveLevel(Levels.SCALE_OUT)
@@ -83,7 +98,11 @@ final class GroupHomes implements ReaderHomes {
                 && leaderlessSince.values().stream().allMatch(since -> now - since < LEADERLESS_MAX.toNanos());
     }
 
-    /** @param subscriptions that ask for these homes */
+    /**
+     * Starts tracking leader changes.
+     *
+     * @param subscriptions the subscriptions to check whenever this node loses leadership of a shard
+     */
     void follow(Subscriptions subscriptions) {
         for (Shard shard : shards.all()) {
             shard.leadership().onChange(() -> changed(shard, subscriptions));
@@ -91,7 +110,7 @@ final class GroupHomes implements ReaderHomes {
         }
     }
 
-    /** Synchronized, so that two changes of leadership in quick succession take effect in their order. */
+    /** Handles a leader change. Synchronized so that two changes in quick succession take effect in order. */
     private synchronized void changed(Shard shard, Subscriptions subscriptions) {
         if (shard.leadership().isLeading() || shard.leadership().otherLeader().isPresent()) {
             leaderlessSince.remove(shard.number());
@@ -104,7 +123,7 @@ final class GroupHomes implements ReaderHomes {
         } else if (shards.count() == 1) {
             isOpen.set(shard.number(), true);
         } else {
-            // What groups have committed in the other shards may not have reached this node yet.
+            // Catch up first, because this node may not have applied the offsets that groups committed in other shards.
             var unused = shards.caughtUp()
                     .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> open(shard, failure));

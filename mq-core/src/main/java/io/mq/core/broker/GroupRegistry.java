@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Gives each new consumer group a record in the catalog, and has the other shards follow the catalog's records.
+ * Creates a record in the catalog for each new consumer group, and copies the catalog's group records to the other
+ * shards.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class GroupRegistry {
 
@@ -25,7 +26,7 @@ final class GroupRegistry {
     private final Shards shards;
     private final InstantSource clock;
 
-    /** Records whose groups had no offsets at the last sweep. Confined to the sweeps. */
+    /** The records of the groups that had no offsets during the previous sweep. Accessed only by {@link #sweep}. */
     private Set<GroupRecord> emptyBefore = Set.of();
 
     GroupRegistry(Shards shards, InstantSource clock) {
@@ -33,7 +34,10 @@ final class GroupRegistry {
         this.clock = clock;
     }
 
-    /** Nobody waits for the record: a group without one has the defaults. */
+    /**
+     * Creates the record for a new group in the background. Callers need not wait, because a group without a record
+     * uses the default settings.
+     */
     void register(String group) {
         if (shards.catalog().hasLevel(Levels.SCALE_OUT)) {
             Instant now = Instant.ofEpochMilli(clock.millis());
@@ -41,7 +45,10 @@ final class GroupRegistry {
         }
     }
 
-    /** Tells the shards that this node leads how their records differ from the catalog's; to be called now and then. */
+    /**
+     * Brings the group records in the shards that this node leads in line with the catalog. Must be called
+     * periodically.
+     */
     void spread() {
         GroupRecords wanted = shards.catalog().state().groups();
         for (Shard shard : shards.others()) {
@@ -56,12 +63,14 @@ final class GroupRegistry {
     }
 
     /**
-     * Deletes the records of groups that have gone with their topics. A new group may have its record before its offsets, so it
-     * takes two sweeps; to be called by one thread at a time.
+     * Deletes the records of groups that have no offsets left, for example because their topics were deleted. A new
+     * group may get its record before its offsets, so a record is deleted only if two consecutive sweeps find no
+     * offsets. Must not be called concurrently.
      */
     void sweep() {
         Shard catalog = shards.catalog();
-        // A shard whose state is being replaced has neither its level nor its offsets.
+        // While a shard installs a snapshot, its offsets appear to be missing. Its feature level is reset too, so the
+        // level check detects this case.
         boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(Levels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()

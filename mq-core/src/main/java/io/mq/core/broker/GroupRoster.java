@@ -13,12 +13,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Which consumer groups there may be: how they are named, how many there are, and which make room for others.
+ * Validates consumer group names and enforces the limit on the number of groups. Evicts idle groups to make space for
+ * new ones.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class GroupRoster {
-    /** Few, since each may lose where it was told to begin. */
+    /**
+     * The maximum number of idle groups evicted at a time. It is small because an evicted group loses its stored start
+     * position.
+     */
     private static final int FORGOTTEN_AT_ONCE = 16;
 
     private final Shards shards;
@@ -40,33 +44,37 @@ final class GroupRoster {
     }
 
     /**
-     * A group that nobody is in and that has never committed makes room for another one: programs may well join with a name
-     * of their own at each start.
+     * Checks that the group exists or can be created. At the group limit, evicts groups that have no members, commits
+     * or settings, because some applications use a new group name at every start.
      *
-     * @throws BrokerException {@link Reason#LIMIT_REACHED} where a group would be one too many
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
      */
     void requireRoomFor(String group) {
-        // The names are worth counting only where the shards have that many in all.
+        // The sum of the per-shard group counts is a cheap upper bound. Count distinct names only if that sum reaches
+        // the limit.
         if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
             return;
         }
         Set<String> groups = state.groups();
         int surplus = groups.size() + 1 - limits.groupsMax();
         if (surplus > 0 && !forgetIdle(groups, surplus)) {
-            // A group whose last member leaves without a commit makes room.
+            // A retry may succeed, because a group becomes evictable when its last member leaves without committing.
             throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
                     .retryAfter(Subscriptions.ROOM_RETRY);
         }
     }
 
-    /** The same when memory for metadata is short. Only a group's coordinator knows that it has no members. */
+    /**
+     * Evicts a few idle groups to free metadata memory. Considers only groups that this node coordinates, because only
+     * the coordinator knows whether a group has members.
+     */
     void forgetSomeIdle() {
         Set<String> coordinated = state.groups();
         coordinated.removeIf(group -> !shards.home(group).leadership().isLeading());
         var unused = forgetIdle(coordinated, FORGOTTEN_AT_ONCE);
     }
 
-    /** @return whether there are as many that may be forgotten */
+    /** Evicts up to {@code count} idle groups, and returns whether that many were found. */
     private boolean forgetIdle(Set<String> groups, int count) {
         Set<String> live = subscriptions.groupsWithMembers();
         List<String> idle = groups.stream()
@@ -83,8 +91,8 @@ final class GroupRoster {
     }
 
     private void forgetIfIdle(String group) {
-        // A commit that was submitted before is applied once the barriers have passed, and a later one waits for this
-        // change.
+        // Check again after the barriers, which ensure that earlier commits are applied. The sequencer holds back later
+        // commits until the deletion is done.
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()

@@ -7,21 +7,32 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Has the commits of one group wait while its offsets are changed otherwise, by one change after the other: a commit that
- * was checked before a seek and journaled after it would undo it.
+ * Serializes changes to a group's offsets, such as seeks and deletions, and holds back the group's commits while a
+ * change is in progress. Otherwise a commit that was validated before a seek but journaled after it would undo the
+ * seek.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class GroupSequencer {
 
     private final Map<String, CompletableFuture<?>> changes = new ConcurrentHashMap<>();
 
-    /** @param submission checks and submits; what it throws is thrown, or fails the future where it had to wait */
+    /**
+     * Runs an offset commit as soon as no change is in progress for the group.
+     *
+     * @param submission validates and submits the commit; its exceptions are thrown to the caller, or fail the future
+     *     if the commit had to wait
+     */
     <R> CompletableFuture<R> commit(String group, Supplier<CompletableFuture<R>> submission) {
         return submit(group, submission, false);
     }
 
-    /** @param submission submits a change that others wait for; its future completes when live members know of it */
+    /**
+     * Runs a change to a group's offsets. Later commits and changes wait until it completes.
+     *
+     * @param submission submits the change and returns a future that completes when the group's members have been
+     *     notified
+     */
     <R> CompletableFuture<R> change(String group, Supplier<CompletableFuture<R>> submission) {
         return submit(group, submission, true)
                 .whenComplete(

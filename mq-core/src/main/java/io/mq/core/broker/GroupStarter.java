@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Stores where groups begin, in the shards that hold the partitions.
+ * Stores a group's initial offsets in the shards that hold the partitions.
  *
- * <p>Safe for use by any thread; nothing here waits, but for the disk on the delivery threads.
+ * <p>Thread-safe and non-blocking. Disk reads run on the delivery threads.
  */
 final class GroupStarter implements GroupStarts {
 
@@ -42,7 +42,7 @@ final class GroupStarter implements GroupStarts {
     public CompletableFuture<Void> begin(
             String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, start);
-        // The sequencer may wait for a commit that waits for a lock of the caller's.
+        // Switch threads to avoid a deadlock: the sequencer may block on a commit that needs a lock held by the caller.
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
                         away -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
@@ -56,7 +56,8 @@ final class GroupStarter implements GroupStarts {
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        // Another node may have stored offsets of the group that this one has yet to apply.
+        // Catch up first, because another node may have stored offsets for the group that this node has not applied
+        // yet.
         return shards.caughtUp(byShard(topic, missing).keySet())
                 .thenApplyAsync(done -> find(offsets), context::execute)
                 .thenCompose(found -> {
@@ -65,7 +66,10 @@ final class GroupStarter implements GroupStarts {
                 });
     }
 
-    /** Begins in partitions that were added, unless the group has been deleted by the time that its turn comes. */
+    /**
+     * Stores initial offsets for partitions that were added to the topic. Does nothing if the group has been deleted in
+     * the meantime.
+     */
     CompletableFuture<Void> widen(String group, Topic topic) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, StartPosition.EARLIEST);
         return sequencer.change(
@@ -75,7 +79,7 @@ final class GroupStarter implements GroupStarts {
                         : begin(group, topic, offsets, stored -> {}));
     }
 
-    /** The topic's partitions but for these. */
+    /** Returns the numbers of the topic's partitions that are not in the given set. */
     private static List<Integer> others(Topic topic, Set<PartitionId> partitions) {
         return IntStream.range(0, topic.partitions())
                 .filter(partition -> !partitions.contains(topic.partition(partition)))

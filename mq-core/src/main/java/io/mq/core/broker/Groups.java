@@ -37,9 +37,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Commits, moves and describes the progress of consumer groups.
+ * Commits offsets for consumer groups, and seeks, describes and deletes groups.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Groups {
 
@@ -82,10 +82,11 @@ public final class Groups {
     }
 
     /**
-     * Commits the next offset that a group will read; one behind the committed offset changes nothing, and one that was
-     * delivered before a seek is refused. In a queue group, it acknowledges the one message before the offset.
+     * Commits the next offset that a group will read. An offset below the committed offset is ignored, and a commit of
+     * messages delivered before a seek is rejected. For a queue group, acknowledges only the message at
+     * {@code offset - 1}.
      *
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Committed> commit(
             String group, String topicName, int partition, long offset, String metadata) {
@@ -107,7 +108,8 @@ public final class Groups {
         if (!shards.spreadsReaders()) {
             return attempt.get();
         }
-        // The commit may have overtaken the word of another node that the group was sent these messages again.
+        // Retry a fenced commit. After a seek, the commit can arrive before another node reports that it has
+        // redelivered these messages.
         return Attempts.of(
                 () -> CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
                 failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.COMMIT_FENCED,
@@ -115,10 +117,10 @@ public final class Groups {
     }
 
     /**
-     * Stores a live member's progress.
+     * Commits an offset for a member that is connected to this node.
      *
-     * @param generation of the assignment under which it was sent what it commits
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @param generation the assignment generation in which the committed messages were delivered
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Committed> commit(
             String group, String topicName, int partition, long offset, String metadata, long generation) {
@@ -133,9 +135,10 @@ public final class Groups {
     }
 
     /**
-     * Stores the progress of a member that another node may know: the partition's log alone says whether its generation counts.
+     * Commits an offset for a member whose coordinator may be another node. The generation is checked only by the
+     * partition's shard, when it applies the commit.
      *
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Committed> commitFed(
             String group, String topicName, int partition, long offset, String metadata, long generation) {
@@ -187,12 +190,12 @@ public final class Groups {
     }
 
     /**
-     * Moves a group to other offsets, forward or back, in all partitions asked for or in none; of partitions in several
-     * shards, those of one may be moved where another's fail. Its live members go on from there; what they were sent before
-     * can no longer be committed beyond what they are sent again.
+     * Moves a group's offsets forward or backward. The seek is atomic within each shard, but may succeed in one shard
+     * and fail in another. Connected members continue from the new offsets, and can commit only messages delivered
+     * after the seek.
      *
-     * @return what was, or would be, done in each partition
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @return the result for each partition; for a dry run, the result that the seek would have
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
@@ -204,12 +207,12 @@ public final class Groups {
         roster.requireValidName(group);
     }
 
-    /** To be told of readers that go away. */
+    /** Returns the detector of stuck consumers, to which the API layer reports client disconnects. */
     public StuckReaders stuckReaders() {
         return stuckReaders;
     }
 
-    /** The names of all groups that have committed something or have members, sorted. */
+    /** Returns the sorted names of all groups that have offsets, settings or members. */
     public Set<String> names() {
         Set<String> names = state.groups();
         names.addAll(subscriptions.groupsWithMembers());
@@ -280,10 +283,10 @@ public final class Groups {
     }
 
     /**
-     * What a group has committed in a topic.
+     * Returns a group's progress in each partition of a topic.
      *
-     * @throws BrokerException {@link Reason#TOPIC_NOT_FOUND}; {@link Reason#GROUP_NOT_FOUND} where the group does not
-     *     exist at all
+     * @throws BrokerException {@link Reason#TOPIC_NOT_FOUND}, or {@link Reason#GROUP_NOT_FOUND} if the group does not
+     *     exist for any topic
      */
     public List<GroupPartition> offsets(String group, String topicName) {
         Topic topic = state.requireTopic(topicName);
@@ -296,15 +299,15 @@ public final class Groups {
     }
 
     /**
-     * Forgets all that a group has committed.
+     * Deletes a group and all its committed offsets.
      *
-     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#GROUP_HAS_MEMBERS}
+     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND} or {@link Reason#GROUP_HAS_MEMBERS}
      */
     public CompletableFuture<Boolean> delete(String group) {
         requireDeletable(group);
         return sequencer
                 .change(group, () -> {
-                    // Somebody may have joined while another change was under way.
+                    // Check again, because a member may have joined while this deletion waited for another change.
                     requireDeletable(group);
                     return roster.deleteEverywhere(group);
                 })

@@ -6,11 +6,12 @@ import io.mq.core.journal.Journal;
 import java.io.IOException;
 
 /**
- * The journal of a node in a cluster that may have been a single node before: what its own journal holds then comes
- * first, and the log that it shares with others begins behind it.
+ * The journal source for a cluster node that may previously have run as a single node. The single-node journal is
+ * replayed first, and the Raft log continues after its last command.
  *
- * @param single the journal of the single node
- * @param hasShared whether there is a shared log; it is there only after a checkpoint has all of the single node's journal
+ * @param single the journal from the time as a single node
+ * @param hasShared whether the Raft log exists; it is created only after a checkpoint covers the whole single-node
+ *     journal
  */
 record GrownJournalSource(FileJournalSource single, RaftJournalSource shared, boolean hasShared)
         implements JournalSource {

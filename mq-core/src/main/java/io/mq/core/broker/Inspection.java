@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads everything in a data directory, whether or not a node would start in it, and says what is damaged. Changes
- * nothing.
+ * Implements {@code mq inspect}: reads a data directory and reports any corruption. It changes nothing, and also works
+ * on a directory in which a node would refuse to start.
  */
 public final class Inspection {
 
@@ -36,12 +36,12 @@ public final class Inspection {
     private long segments;
     private long segmentBytes;
 
-    /** Reads a checkpoint store and checks all of it, without changing it. */
+    /** Verifies a whole checkpoint store without modifying it. */
     @FunctionalInterface
     public interface CheckpointReader {
 
         /**
-         * @return the position of the checkpoint; empty if there is no store
+         * @return the log position of the checkpoint, or empty if the store does not exist
          * @throws CorruptFileException if the store is damaged
          */
         Optional<LogPosition> read(Path directory) throws IOException;
@@ -55,10 +55,10 @@ public final class Inspection {
     }
 
     /**
-     * Prints what it finds.
+     * Inspects a data directory and prints the findings.
      *
-     * @param dataDirectory empty for the one that a node would start in
-     * @return the exit status: 0 where all is sound, else the one that a start would have
+     * @param dataDirectory the directory to inspect; empty for the configured data directory
+     * @return 0 if the data is intact, otherwise the exit status with which a node would fail to start
      */
     public static int run(String dataDirectory, CheckpointReader checkpoints, PrintStream out, PrintStream errors)
             throws IOException {

@@ -5,26 +5,28 @@ import io.mq.core.command.StateMachine;
 import io.mq.core.journal.Journal;
 import java.io.IOException;
 
-/** Where a shard's journal comes from: the files of this node alone, or a log that it shares with others. */
+/** Replays and opens a shard's journal, which is either a set of local files or a replicated Raft log. */
 public interface JournalSource {
 
-    /** Whether other nodes may apply the same commands. */
+    /** Returns whether the journal is replicated to other nodes. */
     boolean isShared();
 
     /**
-     * What was applied by {@link #replay}.
+     * The result of {@link #replay}.
      *
-     * @param applied the last command that the state holds now
-     * @param bytes that were read for it
+     * @param applied the position of the last command applied to the state
+     * @param bytes the number of journal bytes read
      */
     record Replayed(LogPosition applied, long commands, long bytes) {}
 
-    /** Whether this node's journal files hold all commands after the checkpoint; false if a Raft log holds them. */
+    /**
+     * Returns true if local journal files hold all commands after the checkpoint, and false if a Raft log holds them.
+     */
     boolean isLocal();
 
-    /** Applies what this node by itself knows to have come after a checkpoint. */
+    /** Applies the commands after the checkpoint that this node can recover without contacting other nodes. */
     Replayed replay(LogPosition checkpoint, StateMachine state) throws IOException;
 
-    /** Opens the journal for what follows. */
+    /** Opens the journal for the commands that follow {@code applied}. */
     Journal open(LogPosition applied, StateMachine state) throws IOException;
 }

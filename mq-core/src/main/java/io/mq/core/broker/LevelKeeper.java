@@ -12,8 +12,8 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the feature level of the shards that this node leads when all nodes have known the newest one for a while. Until
- * then nothing is written that the version before could not read, and each node may go back to it.
+ * Raises the feature level of the shards that this node leads, once all nodes have supported the newest level for the
+ * upgrade delay. Until then, all data stays readable by the previous version, so any node can be rolled back.
  */
 final class LevelKeeper {
 
@@ -25,12 +25,12 @@ final class LevelKeeper {
     private final int requiredLevel;
     private final LongSupplier nanoClock;
 
-    /** Since when all nodes have known the newest level, by the number of a shard that this node leads. */
+    /** For each shard that this node leads, the time since which all nodes have supported the newest level. */
     private final Map<Integer, Long> knownSince = new HashMap<>();
 
     /**
-     * @param isKnownToAll whether every node that keeps a replica is there and knows a level
-     * @param delay for how long that has to be so; nothing is waited for where nothing is stored
+     * @param isKnownToAll tests whether every node with a replica is reachable and supports a level
+     * @param delay how long all nodes must support a level before it is raised; ignored while no data is stored
      * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
      */
     LevelKeeper(Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
@@ -41,7 +41,7 @@ final class LevelKeeper {
         this.nanoClock = nanoClock;
     }
 
-    /** Looks whether it is time; to be called again and again, by one thread at a time. */
+    /** Raises the level of each shard that is due. Must be called periodically, by one thread at a time. */
     void step() {
         for (Shard shard : shards.all()) {
             boolean isDue = shard.state().level().level() < Levels.NEWEST
@@ -66,7 +66,10 @@ final class LevelKeeper {
         }
     }
 
-    /** A new cluster whose first topic came before a {@link #step} would wait as long as an upgraded one. Never fails. */
+    /**
+     * Raises the level immediately if the cluster has no data yet. Otherwise a new cluster that gets its first topic
+     * before the first {@link #step} would wait for the full upgrade delay. The future never fails.
+     */
     CompletableFuture<Void> raiseIfNew() {
         Shard catalog = shards.catalog();
         boolean isDue = catalog.state().isNew()
@@ -80,7 +83,7 @@ final class LevelKeeper {
                 .exceptionally(failure -> null);
     }
 
-    /** Raises it at once, on a node that has no others. */
+    /** Raises the level immediately. Only for a node that is not in a cluster. */
     CompletableFuture<Integer> raise() {
         return raise(shards.catalog());
     }

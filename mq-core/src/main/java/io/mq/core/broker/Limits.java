@@ -7,7 +7,10 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import java.util.Map;
 
-/** Bounds on what clients may send and keep; each is a configuration key of the same name. */
+/**
+ * The limits on what clients may send and store. Each component corresponds to the {@code mq.limits} setting of the
+ * same name.
+ */
 public record Limits(
         int messageBytesMax,
         int headerBytesMax,
@@ -22,10 +25,10 @@ public record Limits(
         int producersMax,
         int producerPartitionsMax) {
 
-    /** Batches of small messages are sent in pieces of this size where messages may be no larger. */
+    /** A batch may always be this large, even if the maximum message size is smaller. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** A message's command and batch headers, with room to spare. */
+    /** A generous allowance for the command header and batch header around a message. */
     static final int OVERHEAD_BYTES = 64 << 10;
 
     public static Limits from(Configuration configuration) {
@@ -44,12 +47,12 @@ public record Limits(
                 configuration.get(LimitSettings.PRODUCER_PARTITIONS_MAX));
     }
 
-    /** The largest batch, in bytes: one message of any size fits. */
+    /** Returns the maximum batch size in bytes. A message of the maximum size always fits into a batch. */
     int batchBytesMax() {
         return Math.max(BATCH_BYTES, messageBytesMax) + OVERHEAD_BYTES;
     }
 
-    /** The largest message that a topic takes, in bytes. */
+    /** Returns the maximum message size for a topic, in bytes. */
     int messageBytesMax(Topic topic) {
         return Math.min(topic.config().messageBytesMax().orElse(messageBytesMax), messageBytesMax);
     }

@@ -23,11 +23,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps topics, groups, offsets, producers and access entries within their memory share. Each has a limit on its count, but the counts
- * multiply. A command is checked before it is journaled, so a node opens whatever it has stored, even beyond the share.
- * Sizes are estimates from heap measurements.
+ * Keeps topics, groups, offsets, producers and access entries within the memory share for metadata. The limits on their
+ * counts are not sufficient, because the counts multiply: for example, each group can have an offset in each partition.
  *
- * <p>Safe for use by any thread.
+ * <p>Commands are checked only before they are journaled, so a node can always load its stored state, even if that
+ * exceeds the share. Sizes are estimates from heap measurements. Thread-safe.
  */
 final class MetadataMemory {
 
@@ -35,18 +35,24 @@ final class MetadataMemory {
     private static final int PARTITION_BYTES = 1600;
     private static final int GROUP_SETTINGS_BYTES = 600;
 
-    /** A filter is kept as text and as a parsed expression. */
+    /** The heap usage per character of a filter, which is kept both as text and as a parsed expression. */
     private static final int FILTER_CHAR_BYTES = 20;
 
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
-    /** A larger command is checked against a new measurement: the last one may be from before this node became the leader. */
+    /**
+     * A command that adds more than this triggers a new measurement first, because the last measurement may predate
+     * this node's leadership.
+     */
     private static final int UNMEASURED_BYTES_MAX = 16 << 10;
 
     private final MemoryAccount account;
 
-    /** The part of the account that is stored. The rest is commands in flight, so that concurrent ones cannot all pass. */
+    /**
+     * The bytes charged for stored metadata. The rest of the account is reserved by commands in flight, so that
+     * concurrent commands cannot exceed the limit together.
+     */
     private final AtomicLong storedBytes = new AtomicLong();
 
     private final List<ShardState> shards;
@@ -59,10 +65,13 @@ final class MetadataMemory {
         measure();
     }
 
-    /** Catches up with deletions and with what other nodes have added; to be called regularly. */
+    /**
+     * Recomputes the size of the stored metadata, to account for deletions and for changes made through other nodes.
+     * Must be called regularly.
+     */
     synchronized void measure() {
-        // Read first: a command that is answered during the measurement then counts twice for a while, instead of not
-        // at all.
+        // Read the counter before measuring. A command that completes during the measurement is then briefly counted
+        // twice instead of being missed.
         long before = storedBytes.get();
         long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
         for (ShardState shard : shards) {
@@ -85,20 +94,21 @@ final class MetadataMemory {
     }
 
     /**
-     * Charges what a command will add to a shard. The caller must report it as {@link #answered}.
+     * Reserves memory for the metadata that a command will add to a shard. The caller must call {@link #answered} when
+     * the command completes.
      *
-     * @return the bytes charged; 0 for a command that adds nothing, which always passes
-     * @throws BrokerException {@link Reason#LIMIT_REACHED}
+     * @return the bytes reserved; 0 for a command that adds nothing, which is always admitted
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the share is exhausted
      */
     long admit(ShardState shard, Command<?> command) {
         long producerBytes = producerGrowth(shard, command);
         if (producerBytes > 0) {
-            // Producers cannot be deleted, so they must not take the last of the share.
+            // An operator cannot delete producers to free memory, so they must not fill the whole share.
             return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
         }
         if (command instanceof PutAccessEntryCommand put) {
             long bytes = put.heapGrowth(shard.access().policy());
-            // Any user can create tokens, which must leave room for an administrator's rules.
+            // Any user can create tokens, so tokens must leave memory for an administrator's rules.
             long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
             return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
         }
@@ -172,7 +182,7 @@ final class MetadataMemory {
                         .orElse(0L);
     }
 
-    /** Every group that reads the topic gets an offset in it. */
+    /** Returns the memory needed for a new partition, including an offset for every group that reads the topic. */
     private long bytesOfNewPartition(Topic topic) {
         return PARTITION_BYTES
                 + state.groups().stream()

@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One page of a listing in the order of names. Its token is the last name on it, so the listing never skips nor repeats
- * what is there all the time, whatever comes and goes between two pages.
+ * One page of a listing, sorted by name by default. The page token is the last name on the page. An item that exists
+ * throughout the listing is therefore never skipped or repeated, even if other items are added or removed.
  *
- * @param nextToken what to ask the next page with; empty on the last one
+ * @param nextToken the token for requesting the next page; empty on the last page
  */
 public record Page<T>(List<T> items, String nextToken) {
 
     private static final int SIZE_MAX = 1000;
 
     /**
-     * Which page is wanted.
+     * A request for one page.
      *
-     * @param prefix only names that begin with this; empty for all
-     * @param token of the page before; empty for the first
-     * @param size items at the most; 0 means 1000, which is also the most
+     * @param prefix the prefix that names must start with; empty for all names
+     * @param token the token from the previous page; empty for the first page
+     * @param size the maximum number of items, capped at 1000; 0 means 1000
      */
     public record Request(String prefix, String token, int size) {
 
@@ -44,7 +44,7 @@ public record Page<T>(List<T> items, String nextToken) {
         return ranked(all, new Ranking<>(nameOf, Optional.empty(), false), request);
     }
 
-    /** A page in another order than that of names. */
+    /** Returns the requested page of the items, sorted by the given ranking. */
     public static <T> Page<T> ranked(Collection<T> all, Ranking<T> ranking, Request request) {
         Comparator<Ranking.Rank> order = ranking.order();
         Optional<Ranking.Rank> after =

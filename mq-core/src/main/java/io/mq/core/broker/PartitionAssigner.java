@@ -12,10 +12,10 @@ import io.mq.core.message.Topic;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps who reads a partition for a group in the log that has the partition: of two nodes that both take themselves for the
- * group's home, the later one is right there.
+ * Journals each partition assignment of a group as a new generation in the partition's shard. If two nodes both act as
+ * the group coordinator, the later assignment fences the earlier one.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class PartitionAssigner implements GroupAssigner {
 
@@ -38,7 +38,8 @@ final class PartitionAssigner implements GroupAssigner {
                         () -> submitAsHome(shard, new AssignPartitionCommand(group, id, after)),
                         failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
                 .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
-                        // Consuming goes on: a partition that changes hands meanwhile is as safe as its home.
+                        // Keep consumers running on a full disk. The new generation is not journaled, so only the
+                        // coordinator fences the previous owner.
                         ? CompletableFuture.completedFuture(
                                 Math.max(after, shard.state().offsets().generation(group, id)) + 1)
                         : CompletableFuture.failedFuture(failure));
@@ -48,7 +49,10 @@ final class PartitionAssigner implements GroupAssigner {
         return failure instanceof BrokerException refusal && refusal.reason() == reason;
     }
 
-    /** The members of a former home leave it one by one, and keep their partitions: it must not hand them to those who are left. */
+    /**
+     * Submits an assignment only if this node is still the group coordinator. Members move to a new coordinator one at
+     * a time and keep their partitions, so the old coordinator must not reassign those partitions.
+     */
     private CompletableFuture<Long> submitAsHome(Shard shard, AssignPartitionCommand command) {
         return homes.refusalOfHome(command.group())
                 .map(CompletableFuture::<Long>failedFuture)

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Finds what would keep a node from starting before an application server has been booted for it. Everything is checked
- * again when the node starts; this only says so seconds earlier, and says it in one line.
+ * Checks for startup problems before the application server boots. The node repeats all checks when it starts; this
+ * class only reports a problem a few seconds earlier and in a single line.
  */
 public final class Preflight {
 
@@ -27,10 +27,11 @@ public final class Preflight {
     private Preflight() {}
 
     /**
-     * For a launcher that sees this class through a class loader of its own, and so none of its types.
+     * Runs the checks for the launcher. The signature uses only JDK types, because the launcher loads this class
+     * through a separate class loader.
      *
-     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}; empty where something stands in the
-     *     way, which {@link StartupReport} tells then
+     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}; empty if a check failed, in which
+     *     case {@link StartupReport} has the cause
      */
     public static Map<String, String> report() {
         try {
@@ -46,7 +47,7 @@ public final class Preflight {
         }
     }
 
-    /** @throws StartupException for the first obstacle; nothing on disk has changed then */
+    /** @throws StartupException for the first check that fails; nothing on disk has changed in that case */
     static Configuration run() {
         Configuration configuration = ProcessSource.read();
         BrokerConfig config = BrokerConfig.from(configuration);
@@ -58,7 +59,7 @@ public final class Preflight {
         return configuration;
     }
 
-    /** The node listens on the port that it is given and on the next. */
+    /** Checks both cluster ports: the configured port and the one after it. */
     static void requireClusterPortsFree(HostAndPort address) {
         for (int port = address.port(); port < address.port() + CLUSTER_PORTS; port++) {
             requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr");
@@ -95,7 +96,10 @@ public final class Preflight {
         }
     }
 
-    /** A host without IPv6 does not have the default address, and the node then listens on its IPv4 twin alone. */
+    /**
+     * Returns whether binding failed because the host lacks the address. A host without IPv6 lacks the default address,
+     * and the node then listens only on the IPv4 equivalent.
+     */
     private static boolean isUnassigned(IOException e) {
         return !String.valueOf(e.getMessage()).contains("in use");
     }

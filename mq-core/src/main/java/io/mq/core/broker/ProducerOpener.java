@@ -18,16 +18,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Begins lives of producers: the catalog gives each its epoch, and every shard that holds some of the topic takes it
- * over, so that an earlier life is at an end in all of them.
+ * Starts a new epoch for an idempotent producer. The catalog assigns the epoch and the topic's other shards adopt it,
+ * which fences earlier epochs in all of them.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class ProducerOpener {
 
     /**
-     * How often an opening starts over because a shard knows a later epoch of the producer than the catalog does. It takes
-     * as many only where the producer is opened several times at once.
+     * The maximum number of attempts to open a producer. An attempt is repeated if a shard has a later epoch than the
+     * catalog. Several retries are needed only if the same producer is opened concurrently.
      */
     private static final int ATTEMPTS = 5;
 
@@ -41,7 +41,7 @@ final class ProducerOpener {
         this.clock = clock;
     }
 
-    /** @param told the shards beside the catalog that the life begins in */
+    /** @param told the shards other than the catalog that must adopt the new epoch */
     private record Attempt(Topic topic, long producerId, OptionalInt after, List<Shard> told, Instant now) {
 
         AdoptProducerCommand adopting(int epoch) {
@@ -49,7 +49,9 @@ final class ProducerOpener {
         }
     }
 
-    /** @throws BrokerException where there is no such shard, or there are too many producers; a later refusal fails the future */
+    /**
+     * @throws BrokerException if the shard does not exist or there are too many producers; later errors fail the future
+     */
     CompletableFuture<Opened> open(Topic topic, ProducerOpening opening) {
         long producerId = opening.producerId();
         List<Shard> told = told(opening.shard());
@@ -61,7 +63,7 @@ final class ProducerOpener {
         return open(new Attempt(topic, producerId, opening.after(), told, now), ATTEMPTS);
     }
 
-    /** The shards beside the catalog that a life begins in. */
+    /** Returns the shards other than the catalog that must adopt the new epoch. */
     private List<Shard> told(OptionalInt only) {
         if (only.isEmpty()) {
             return shards.others();
@@ -101,8 +103,8 @@ final class ProducerOpener {
     }
 
     /**
-     * The catalog may have forgotten a producer that has been at work in another shard. A life that is to follow a certain one
-     * is refused all the same.
+     * Retries an open that a shard rejected because it has a later epoch. This happens if the catalog has expired a
+     * producer that stayed active in that shard. A request that names its previous epoch is not retried.
      */
     private CompletableFuture<Opened> openAnew(Attempt attempt, Throwable failure, int left) {
         if (left == 1
@@ -114,7 +116,8 @@ final class ProducerOpener {
         int later = Integer.parseInt(fenced.metadata().get("epoch"));
         return shards.catalog().barriers().pass().thenCompose(done -> {
             if (epochInCatalog(attempt.producerId) >= later) {
-                // Its next life has begun meanwhile; whoever wanted this one may have given up on it.
+                // A concurrent request has started a later epoch. A retry would fence that epoch, although this request
+                // may have been abandoned.
                 return CompletableFuture.failedFuture(failure);
             }
             return shards.catalog()
@@ -125,7 +128,7 @@ final class ProducerOpener {
         });
     }
 
-    /** The epoch of the latest life that the catalog knows of; 0 where it knows of none. */
+    /** Returns the producer's latest epoch in the catalog, or 0 if the producer is unknown. */
     private int epochInCatalog(long producerId) {
         return shards.catalog()
                 .state()

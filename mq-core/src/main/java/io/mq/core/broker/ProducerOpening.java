@@ -3,17 +3,16 @@ package io.mq.core.broker;
 import java.util.OptionalInt;
 
 /**
- * What a producer says of itself before it publishes.
+ * A producer's request to start publishing.
  *
- * @param topic that it is going to write to
- * @param producerId 0 for none; a life of this number begins, and every earlier one is at an end
- * @param after the epoch of the life that this one is to follow, refused where there has been another since; empty where it
- *     follows whichever there was
- * @param shard the only one that it is going to write to; empty where it may write to all
+ * @param topic the topic that the producer will write to
+ * @param producerId the id of an idempotent producer, or 0 for none; opening starts a new epoch and fences earlier ones
+ * @param after the expected previous epoch; the request is rejected if a later epoch exists. Empty to skip this check
+ * @param shard the only shard that the producer will write to; empty for all shards
  */
 public record ProducerOpening(String topic, long producerId, OptionalInt after, OptionalInt shard) {
 
-    /** Follows whichever life there was, and may write to all shards. */
+    /** Creates a request for all shards that does not check the previous epoch. */
     public static ProducerOpening of(String topic, long producerId) {
         return new ProducerOpening(topic, producerId, OptionalInt.empty(), OptionalInt.empty());
     }

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * One message to be published.
+ * A request to publish one message.
  *
- * @param partition empty lets the key, or the turn, decide
- * @param isDeadLetter publish to the topic's dead-letter topic instead, which is created where it is missing
- * @param durability the least that the answer may promise; empty for the strongest that there is
+ * @param partition the target partition; empty to choose by key, or round-robin if there is no key
+ * @param isDeadLetter whether to publish to the topic's dead-letter topic instead, which is created if necessary
+ * @param durability the minimum durability required; empty for the strongest available
  */
 public record PublishRequest(
         String topic,

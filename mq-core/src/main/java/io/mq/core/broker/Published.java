@@ -6,14 +6,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A message, or a batch of them, that was taken.
+ * The result of publishing a message or a batch.
  *
- * @param topic where it went; the dead-letter topic where that was asked
- * @param offset of the first message; those of others follow without a gap
- * @param appendTime when it was taken, this time
- * @param durability what it survives
- * @param isDuplicate whether its producer had sent it before, and it was stored then
- * @param scheduleId of the first message, where they are not due yet
+ * @param topic the topic written to, which is the dead-letter topic if that was requested
+ * @param offset the offset of the first message; the other messages have consecutive offsets
+ * @param appendTime when this request was accepted; for a duplicate, this is not the original append time
+ * @param durability the kind of failure that the messages survive
+ * @param isDuplicate whether the producer had already sent this batch, so that it was not stored again
+ * @param scheduleId the schedule id of the first message, if the messages are scheduled for later
  */
 public record Published(
         String topic,
@@ -23,10 +23,10 @@ public record Published(
         Durability durability,
         boolean isDuplicate,
         Optional<String> scheduleId) {
-    /** Of a message that is not due yet. */
+    /** The offset reported for a scheduled message, which gets its real offset only when it is due. */
     public static final long NO_OFFSET = -1;
 
-    /** Empty for a message that is not due yet. */
+    /** Returns the message id, or an empty string for a scheduled message. */
     public String messageId() {
         return scheduleId.isPresent() ? "" : MessageId.of(partition, offset);
     }

@@ -21,9 +21,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes messages: checks them, chooses their partition, and has them journaled.
+ * Publishes single messages: validates each one, chooses its partition and submits it to the journal.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Publisher {
 
@@ -41,10 +41,10 @@ public final class Publisher {
     }
 
     /**
-     * Publishes one message. The future completes when the message is as durable as {@link Published#durability} says,
-     * and readers can see it.
+     * Publishes one message. The future completes when the message has reached {@link Published#durability} and is
+     * visible to readers.
      *
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Published> publish(PublishRequest request) {
         return shards.withPartition(request.topic(), request.partition().orElse(0), topic -> publish(topic, request));
@@ -60,7 +60,10 @@ public final class Publisher {
         return append(topic, request.partition(), request.record(), request.due());
     }
 
-    /** Takes back a message that is not due yet; fails with {@link Reason#MESSAGE_NOT_FOUND} where it does not wait. */
+    /**
+     * Cancels a scheduled message. The future fails with {@link Reason#MESSAGE_NOT_FOUND} if the message is no longer
+     * scheduled.
+     */
     public CompletableFuture<Void> cancel(String topicName, String scheduleId) {
         Place place = ScheduleId.parse(scheduleId);
         PartitionId partition = place.log().main();

@@ -15,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The broker as its queues have it. */
+/** Gives the queue package access to the broker's shards, topics and groups by implementing {@link QueueHost}. */
 final class QueueShards implements QueueHost {
-    /** A shard without a leader must not keep the others' messages from their workers. */
+    /**
+     * The maximum wait for replicas to catch up. A shard without a leader must not block delivery from the other
+     * shards.
+     */
     private static final long CATCH_UP_MILLIS_MAX = 500;
 
     private final Shards shards;

@@ -12,11 +12,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
- * The journal of a node in a cluster. What came after a checkpoint is not known before the other nodes were asked, so
- * the journal applies it once it is open.
+ * The journal source for a cluster node. Only the Raft group can determine which commands after the checkpoint are
+ * committed, so they are applied after the journal opens and not during the replay.
  *
- * @param logBehind makes the log that goes on behind a checkpoint
- * @param threads makes the journal's thread
+ * @param logBehind returns the opener for a Raft log that continues after the given checkpoint
+ * @param threads creates the journal's thread
  */
 public record RaftJournalSource(
         RaftJournalConfig config,

@@ -7,13 +7,13 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * An order of a listing: by a figure, and by name where figures are equal. A token has both of a page's last item, so
- * only an item whose figure changes between two pages can be skipped or repeated.
+ * The sort order of a listing: by a numeric value, with ties broken by name. A page token holds the value and name of
+ * the page's last item, so an item can be skipped or repeated only if its value changes between pages.
  *
- * @param figure empty for the order of names, whose token is the name alone
+ * @param figure returns the value to sort by; empty to sort by name, in which case the token is just the name
  */
 public record Ranking<T>(Function<T, String> nameOf, Optional<ToDoubleFunction<T>> figure, boolean isDescending) {
-    /** No name has it. */
+    /** Separates the value from the name in a page token. Names cannot contain this character. */
     private static final char SEPARATOR = '~';
 
     record Rank(double figure, String name) {}

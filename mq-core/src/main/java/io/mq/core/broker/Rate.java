@@ -1,8 +1,8 @@
 package io.mq.core.broker;
 
 /**
- * How many per second, lately: an exponentially weighted moving average with a time constant of about ten seconds. One
- * thread samples; any reads.
+ * A per-second rate, computed as an exponentially weighted moving average with a time constant of ten seconds. One
+ * thread may update the rate, and any thread may read it.
  */
 final class Rate {
 

@@ -35,22 +35,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
- * Reads messages on request, for callers that hold no subscription. The disk is read on the delivery threads, which
- * nobody interrupts; callers wait for a future. Expired messages are left out, and an answer is empty only at the
- * partition's end.
+ * Fetches messages for callers without a subscription. Disk reads run on the delivery threads, which are never
+ * interrupted, and callers get a future. Expired messages are skipped, so a result is empty only at the end of the
+ * partition.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Reader {
 
-    /** Read at a time from the log; a fetch of many messages takes several. */
+    /** The number of bytes per read from the log. A large fetch needs several reads. */
     private static final int READ_BYTES = 256 << 10;
 
     private final Shards shards;
     private final StateView state;
     private final DeliveryContext context;
 
-    /** Callers that wait for a first message. */
+    /** The long polls that are waiting for a message to arrive. */
     private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isDraining;
@@ -62,13 +62,13 @@ public final class Reader {
     }
 
     /**
-     * Reads from an offset on.
+     * Fetches messages, starting at the given offset.
      *
-     * @param messagesMax at least 1
-     * @param bytesMax the answer ends when this is exceeded; one message always fits
-     * @param wait how long to wait for a first message at the partition's end
-     * @throws BrokerException where topic or partition does not exist; {@link Reason#OFFSET_OUT_OF_RANGE},
-     *     {@link Reason#CORRUPT_DATA} and {@link Reason#SHUTTING_DOWN} fail the future
+     * @param messagesMax the maximum number of messages; at least 1
+     * @param bytesMax the maximum size of the result; the first message is returned even if it is larger
+     * @param wait how long to wait for a message if the offset is at the end of the partition
+     * @throws BrokerException if the topic or partition does not exist; {@link Reason#OFFSET_OUT_OF_RANGE},
+     *     {@link Reason#CORRUPT_DATA} and {@link Reason#SHUTTING_DOWN} fail the future instead
      */
     public CompletableFuture<Fetched> fetch(
             String topicName, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
@@ -76,10 +76,11 @@ public final class Reader {
     }
 
     /**
-     * Reads within the caller's memory budget.
+     * Fetches messages within the caller's memory budget.
      *
-     * @param memory is asked, before more is loaded, whether the call may hold so many bytes in total. If not, the
-     *     answer ends early, or fails with {@link Reason#BROKER_BUSY} if it has no message yet. It is told 0 when a step keeps nothing
+     * @param memory tests whether the call may hold the given total number of bytes, before more data is loaded. If
+     *     not, the fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if there are none.
+     *     Called with 0 when a step keeps no messages
      */
     public CompletableFuture<Fetched> fetch(
             String topicName,
@@ -97,10 +98,11 @@ public final class Reader {
                 (topic, id, log, from) -> messages(topic, id, log, from.orElse(offset), messagesMax, bytesMax, memory));
     }
 
-    /** Like {@link #fetch}, from the oldest message that is kept. */
+    /** Like {@link #fetch}, but starts at the oldest retained message. */
     public CompletableFuture<Fetched> fetchOldest(
             String topicName, int partition, int messagesMax, int bytesMax, Duration wait, LongPredicate memory) {
-        // A first step finds the start, at which the next one may wait.
+        // The first step only looks up the log's start offset. The second step reads from there, and waits if the log
+        // is empty.
         return read(
                 topicName,
                 partition,
@@ -112,11 +114,11 @@ public final class Reader {
     }
 
     /**
-     * Reads stored batches from an offset on, which the first one may have in its middle.
+     * Fetches whole stored batches, starting with the batch that contains the given offset.
      *
-     * @param bytesMax the answer ends before this is exceeded; one batch always fits
-     * @param wait how long to wait for a first batch at the partition's end
-     * @throws BrokerException as {@link #fetch} does
+     * @param bytesMax the maximum size of the result; the first batch is returned even if it is larger
+     * @param wait how long to wait for a batch if the offset is at the end of the partition
+     * @throws BrokerException for the same reasons as {@link #fetch}
      */
     public CompletableFuture<FetchedBatches> fetchBatches(
             String topicName, int partition, long offset, int bytesMax, Duration wait) {
@@ -129,10 +131,10 @@ public final class Reader {
     }
 
     /**
-     * Shows messages from a place on.
+     * Fetches messages from a start position, without waiting for new messages.
      *
-     * @param messagesMax at least 1
-     * @throws BrokerException as {@link #fetch} does
+     * @param messagesMax the maximum number of messages; at least 1
+     * @throws BrokerException for the same reasons as {@link #fetch}
      */
     public CompletableFuture<Fetched> peek(
             String topicName, int partition, StartPosition from, int messagesMax, int bytesMax) {
@@ -151,7 +153,7 @@ public final class Reader {
                         bytes -> true));
     }
 
-    /** Lets nobody wait for a first message any more: who does is answered with what there is. */
+    /** Ends all long polls. From now on, every fetch returns the available messages without waiting. */
     void drain() {
         isDraining = true;
         waiting.forEach(growth -> growth.complete(null));
@@ -159,20 +161,20 @@ public final class Reader {
 
     private interface LogRead<T> {
 
-        /** @param resumed where the step before has got to; empty for the first */
+        /** @param resumed the offset at which the previous step stopped; empty for the first step */
         Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed)
                 throws IOException, OffsetOutOfRangeException;
     }
 
     /**
-     * What one turn on a delivery thread has found.
+     * The result of one read task on a delivery thread.
      *
-     * @param answer null where all that it has read was left out
-     * @param nextOffset where to go on then
+     * @param answer the fetch result, or null if all messages read were skipped
+     * @param nextOffset the offset at which the next step continues if there is no result yet
      */
     private record Step<T>(T answer, long nextOffset) {}
 
-    /** A call, which takes as many steps as it needs to get past what has expired. */
+    /** A fetch in progress. It may take several steps to skip expired messages. */
     private record Call<T>(
             Topic topic, PartitionId partition, long deadlineNanos, LogRead<T> logRead, CompletableFuture<T> answer) {}
 
@@ -191,7 +193,7 @@ public final class Reader {
 
     private <T> void step(Call<T> call, CompletableFuture<Void> after, long offset, Optional<Long> resumed) {
         long waitNanos = call.deadlineNanos() - context.nanoClock().getAsLong();
-        // Timers count whole milliseconds, and nobody is to be answered early.
+        // Add a millisecond, because the timer rounds down to whole milliseconds and a long poll must not return early.
         CompletableFuture<Void> ready = waitNanos <= 0
                 ? after
                 : after.thenCompose(done -> awaitGrowth(
@@ -284,7 +286,7 @@ public final class Reader {
                 var unused = memory.test(0);
             }
         }
-        // The answer ends early; the next read meets the obstacle.
+        // Return the messages read before the error. The next fetch starts at the failed offset.
         return new Step<>(
                 new Fetched(topic, id, log.start(), log.end(), messages),
                 messages.get(messages.size() - 1).offset() + 1);
@@ -338,7 +340,8 @@ public final class Reader {
             }
             slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
         }
-        // Whoever is given nothing goes on at this end, so it must not count what has come since the read.
+        // After an empty result the client continues at the reported end offset. Reporting the current log end would
+        // skip messages appended since the read.
         long end = messages.isEmpty() ? offset : log.end();
         return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
     }
@@ -347,7 +350,7 @@ public final class Reader {
         return context.opener().open(id, log, slice, ByteBuffer::allocate);
     }
 
-    /** Empty for one that has expired, or that nobody can read. */
+    /** Decodes a message. Returns empty if the message has expired or is malformed. */
     private Optional<Fetched.Message> message(
             Topic topic, PartitionId id, Sieve sieve, RecordBatch batch, int number, ByteBuffer record) {
         long offset = batch.baseOffset() + number;

@@ -19,32 +19,37 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Refuses a start whose queue state does not fit the heap, before the heap runs out: the JVM ends at an {@link
- * OutOfMemoryError}. Such a state was left by version 0.3.0, or with a larger heap.
+ * Aborts startup with a clear error if the queue state does not fit into the heap, before an {@link OutOfMemoryError}
+ * terminates the JVM. Such a state can come from version 0.3.0 or from a run with a larger heap.
  *
- * <p>For the one thread that recovers a node's shards, one after the other. Each {@link #guard} is for its shard's journal thread.
+ * <p>Used by the single thread that recovers the shards in sequence. Each state machine returned by {@link #guard} is
+ * used by its shard's journal thread.
  */
 final class RecoveryMemory {
 
-    /** The idle server, and the batches that a replay holds. */
+    /** The heap reserved for the idle server and for the batches held during a replay. */
     private static final long RESERVED_BYTES = MemoryLimits.RESERVED_BYTES + (16 << 20);
 
     private static final long MIB = 1 << 20;
 
-    /** What the advice adds, so that the node can also serve the workers that drain its queues. */
+    /**
+     * Extra heap included in the recommended {@code -Xmx}, so that the node can also serve the workers that drain its
+     * queues.
+     */
     private static final long WORKING_BYTES = 64 * MIB;
 
     private final long heapBytes;
     private final long allowedBytes;
 
-    /** Of the shards that are recovered. */
+    /** The heap used by the queue state of the shards recovered so far. */
     private long recoveredBytes;
 
     private final List<ShardState> guarded = new CopyOnWriteArrayList<>();
 
     RecoveryMemory(long heapBytes) {
         this.heapBytes = heapBytes;
-        // A small heap is no reason to refuse a small state.
+        // Always allow a quarter of the heap, so that a small state is accepted even if the heap is smaller than the
+        // reserve.
         this.allowedBytes = Math.max(heapBytes - RESERVED_BYTES, heapBytes / 4);
     }
 
@@ -53,7 +58,7 @@ final class RecoveryMemory {
     }
 
     /**
-     * Looks at a checkpoint page by page, before it is loaded.
+     * Checks that a checkpoint's queue state fits into the heap, by scanning it page by page without loading it.
      *
      * @throws StartupException {@link StartupFailure#HEAP_TOO_SMALL}
      */
@@ -77,8 +82,9 @@ final class RecoveryMemory {
     }
 
     /**
-     * For a Raft log, which is applied after the start, and whose leader may have a larger heap. The shard's journal fails with
-     * {@link StartupFailure#HEAP_TOO_SMALL} in the log, before the heap runs out.
+     * Wraps a state machine with a heap check, for a Raft log. Raft entries are applied after startup and may come from
+     * a leader with a larger heap. Before the heap runs out, the shard's journal fails and logs
+     * {@link StartupFailure#HEAP_TOO_SMALL}.
      */
     StateMachine guard(ShardState state) {
         guarded.add(state);
@@ -109,11 +115,14 @@ final class RecoveryMemory {
                                 MemoryLimits.xmx(RESERVED_BYTES + WORKING_BYTES + stateBytes)));
     }
 
-    /** Applies commands until the state is too large. From then on it only adds up what the rest may need. */
+    /**
+     * Applies commands until the state is too large for the heap. After that it only estimates the memory needed by the
+     * remaining commands, for the error message.
+     */
     private final class Watched implements StateMachine {
         private final ShardState state;
 
-        /** As last measured, with the most that later commands can have added. */
+        /** An upper bound on the state's size: the last measurement plus the maximum growth from later commands. */
         private long bytesMax;
 
         private long measuredBytes;
@@ -155,7 +164,7 @@ final class RecoveryMemory {
 
         private final ShardState state;
 
-        /** How much this shard may grow before all shards are measured again. */
+        /** The number of bytes by which this shard's state may grow before all shards are measured again. */
         private long headroomBytes;
 
         Guarded(ShardState state) {
@@ -176,7 +185,7 @@ final class RecoveryMemory {
                     .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
                     .sum();
             if (bytes > allowedBytes) {
-                // The rest of the log is not known yet, so the advice is an estimate.
+                // The size of the remaining log is unknown, so base the recommended heap on twice the current state.
                 throw tooSmall(2 * bytes);
             }
             headroomBytes = Math.max((allowedBytes - bytes) / guarded.size(), allowedBytes / 64);

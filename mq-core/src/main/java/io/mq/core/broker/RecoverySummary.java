@@ -1,11 +1,11 @@
 package io.mq.core.broker;
 
 /**
- * What a start had to make up for.
+ * Statistics about the recovery at startup.
  *
- * @param commands replayed from the journal
- * @param bytes of journal read for that
- * @param nanos from the first look at the checkpoint to readiness
+ * @param commands the number of commands replayed from the journal
+ * @param bytes the number of journal bytes read
+ * @param nanos the duration of the recovery, including loading the checkpoint
  */
 public record RecoverySummary(long commands, long bytes, long nanos) {
 

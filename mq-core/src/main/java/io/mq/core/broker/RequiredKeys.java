@@ -8,16 +8,16 @@ import io.mq.core.seal.Keyring;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TopicKeys;
 
-/** Makes sure that a node can read all that it has stored, before it changes anything there. */
+/** Checks that the node has the master keys for all its stored data, before recovery modifies any of it. */
 record RequiredKeys(Keyring keyring) {
 
-    /** @throws StartupException where a checkpoint needs a master key that is not there */
+    /** @throws StartupException if the checkpoint needs a master key that this node lacks */
     void check(StateImage checkpoint) {
         TopicKeys.masterKeyId(checkpoint).ifPresent(keyring::require);
         checkpoint.rows(TopicKeys.KEYS).values().forEach(key -> keyring.require(key.masterKeyId()));
     }
 
-    /** @throws StartupException where a command that came later does */
+    /** @throws StartupException if the journaled command needs a master key that this node lacks */
     void check(Command<?> command) {
         if (command instanceof UseMasterKeyCommand use) {
             keyring.require(use.masterKeyId());

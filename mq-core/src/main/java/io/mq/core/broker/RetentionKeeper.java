@@ -21,11 +21,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Journals how much of each log may go, in the shards that this node leads; the files follow with the next checkpoint. */
+/**
+ * Enforces retention in the shards that this node leads, by journaling a new start offset for each log. The next
+ * checkpoint deletes the segment files.
+ */
 final class RetentionKeeper {
     private static final Logger LOG = System.getLogger(RetentionKeeper.class.getName());
 
-    /** What queues still need of copies that are so old is copied once more, so that the rest can go. */
+    /**
+     * The retention time of the side log that holds message copies for queue groups. Older copies that are still needed
+     * are copied again, so that their segments can be deleted.
+     */
     private static final Duration KEPT_COPIES = Duration.ofDays(1);
 
     private final Shards shards;
@@ -73,8 +79,8 @@ final class RetentionKeeper {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
-        // Queues drop their ready messages below the requested start, even if the log cannot advance that far.
-        // So the new start is requested only after a copy has succeeded.
+        // Advance to newStart only after the messages that queues still need have been copied. Queues drop their ready
+        // messages below the requested start, even if the log cannot advance that far.
         long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
         if (free > log.start()) {
             advance(shard, id, free);
@@ -82,7 +88,7 @@ final class RetentionKeeper {
         queues.clear(id, newStart, users, () -> advance(shard, id, newStart));
     }
 
-    /** Whether a running redrive may have yet to come to dead letters in this log. */
+    /** Returns whether a running redrive may still need to read dead letters from this log. */
     private static boolean isRedrivingFrom(PartitionId log, Backlog backlog) {
         return backlog.id().partition().topicId() != log.topicId()
                 && backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
@@ -100,7 +106,10 @@ final class RetentionKeeper {
                 : newStart;
     }
 
-    /** Everything is unsettled until a queue group reads the topic, and in a new partition until each of them has begun there. */
+    /**
+     * Returns the lowest offset that any queue group has not settled. Returns 0, which retains everything, if no queue
+     * group reads the topic, or if one of the groups has no offset in this partition yet.
+     */
     private long firstUnsettled(Topic topic, PartitionId id) {
         StateView state = shards.state();
         return state.queueGroups().stream()

@@ -24,14 +24,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /**
- * Has the shards that this node leads seal what they are sent, under the node's master key, once all nodes that keep a replica
- * have that key. Keys of topics that another master key has wrapped are wrapped anew.
+ * Enables encryption in the shards that this node leads, once all nodes with a replica have the master key. After a
+ * master key rotation, rewraps the topic keys with the new master key.
  */
 final class SealKeeper {
 
     private static final Logger LOG = System.getLogger(SealKeeper.class.getName());
 
-    /** Keys wrapped anew at a time: they share the log with messages. */
+    /**
+     * The maximum number of topic keys rewrapped per step. The commands share the journal with messages and should not
+     * delay them.
+     */
     private static final int KEYS_MAX = 100;
 
     private final Shards shards;
@@ -39,7 +42,7 @@ final class SealKeeper {
     private final LongPredicate isKnownToAll;
     private final SegmentSealer segments;
 
-    /** @param isKnownToAll whether every node that keeps a replica is there and has a master key */
+    /** @param isKnownToAll tests whether every node with a replica is reachable and has the given master key */
     SealKeeper(Shards shards, Keyring keyring, BatchSealer keys, LongPredicate isKnownToAll) {
         this.shards = shards;
         this.keyring = keyring;
@@ -47,7 +50,10 @@ final class SealKeeper {
         this.segments = new SegmentSealer(shards, keyring, keys);
     }
 
-    /** The master key for what is new. Once any shard has gone on to a spare key, all follow and none goes back. */
+    /**
+     * Returns the id of the master key that all shards should use. Once any shard has switched to a spare key, all
+     * shards follow, and none switches back.
+     */
     Optional<Long> wantedKey() {
         return keyring.succession().stream()
                 .filter(id -> shards.all().stream().anyMatch(shard -> uses(shard, id)))
@@ -63,13 +69,19 @@ final class SealKeeper {
         return isKnownToAll.test(masterKeyId);
     }
 
-    /** Whether no shard needs another master key than the wanted one any more. */
+    /**
+     * Returns whether key rotation is complete: all shards use the wanted master key, and all topic keys are wrapped by
+     * it.
+     */
     boolean isSettled() {
         long wanted = wantedKey().orElseThrow();
         return shards.all().stream().allMatch(shard -> uses(shard, wanted)) && status().formerKeys() == 0;
     }
 
-    /** Looks whether something is to be done; to be called again and again, by one thread at a time. */
+    /**
+     * Enables encryption or continues a key rotation where needed. Must be called periodically, by one thread at a
+     * time.
+     */
     void step() {
         Optional<Long> wanted = wantedKey();
         if (wanted.isEmpty()) {
@@ -83,9 +95,9 @@ final class SealKeeper {
     }
 
     /**
-     * Encrypts about so many bytes of what was stored before; to be called by one thread at a time.
+     * Encrypts about {@code bytesMax} bytes of existing plaintext segments. Must not be called concurrently.
      *
-     * @param isStopping whether it is to end soon
+     * @param isStopping returns true if the work should stop early
      */
     void sealStored(long bytesMax, BooleanSupplier isStopping) throws IOException {
         if (keyring.masterKeyId().isPresent()) {
@@ -103,8 +115,8 @@ final class SealKeeper {
             }
             return;
         }
-        // A shredded topic's key must never come under the new master key, and this shard may not have dropped it yet.
-        // The catalog has the deletion before it has that master key.
+        // Never rewrap a shredded topic's key with the new master key. This shard may still have that key, so wait
+        // until the catalog uses the new master key: by then the catalog has also applied the topic's deletion.
         if (!uses(shards.catalog(), masterKeyId)) {
             return;
         }
@@ -128,12 +140,13 @@ final class SealKeeper {
     }
 
     /**
-     * Fills the replicated log's file that has the last messages in plain text, so that the next checkpoint has it deleted. Where
-     * this leader fails meanwhile, the next one begins another file anyway.
+     * Pads the Raft log until it rolls over to a new file, so that the next checkpoint can delete the last file with
+     * plaintext messages. If this leader fails first, the next leader starts a new file anyway.
      */
     private static CompletableFuture<Boolean> fillLogFile(Shard shard) {
         CompletableFuture<Boolean> filled = CompletableFuture.completedFuture(true);
-        // One after the other, as entries of their own: a file ends between two entries.
+        // Submit the commands sequentially, so that each gets its own Raft entry. The log rolls over only between
+        // entries.
         for (int bytes = 0; bytes <= RaftLog.FILE_BYTES_MAX; bytes += PaddingCommand.BYTES) {
             filled = filled.thenCompose(before -> shard.journal().submit(new PaddingCommand()));
         }
@@ -152,8 +165,8 @@ final class SealKeeper {
     }
 
     /**
-     * Refuses to store the very first thing while encryption is about to begin: a cluster whose nodes had the master key from
-     * the start has nothing in plain text.
+     * Rejects the request if the cluster is new and encryption is configured but not active yet. This ensures that a
+     * cluster that had a master key from the beginning never stores plaintext.
      */
     void requireNotAwaited() {
         if (isAwaited()) {
@@ -173,7 +186,7 @@ final class SealKeeper {
                 + Keyring.name(masterKeyId);
     }
 
-    /** Any thread may ask. */
+    /** Returns the encryption status. Thread-safe. */
     EncryptionStatus status() {
         Set<String> problems = new LinkedHashSet<>();
         boolean isComplete = true;
@@ -197,9 +210,9 @@ final class SealKeeper {
     }
 
     /**
-     * Begins at once, on a node that has no others and has not begun to serve.
+     * Enables encryption synchronously. Only for a single node, before it starts serving.
      *
-     * @throws StartupException where that cannot be journaled: messages would be stored as they are
+     * @throws StartupException if the change cannot be journaled, because messages would then be stored unencrypted
      */
     void begin(LevelKeeper levels) {
         Shard shard = shards.catalog();

@@ -4,10 +4,10 @@ import io.mq.core.delivery.StartPosition;
 import java.util.OptionalInt;
 
 /**
- * A wish to move a consumer group.
+ * A request to move a consumer group's offsets.
  *
- * @param partition empty for all of the topic's
- * @param to where the group is to go on
- * @param isDryRun whether only to tell what would be done
+ * @param partition the partition to seek in; empty for all partitions of the topic
+ * @param to the position at which the group should continue
+ * @param isDryRun whether to return the result without changing any offsets
  */
 public record SeekRequest(String group, String topic, OptionalInt partition, StartPosition to, boolean isDryRun) {}

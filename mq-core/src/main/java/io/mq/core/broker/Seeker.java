@@ -28,9 +28,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Moves consumer groups. Where a time lies in a log is looked up on the delivery threads, as it reads the disk.
+ * Moves the offsets of consumer groups. Target offsets are resolved on the delivery threads, because a lookup by time
+ * reads from disk.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class Seeker {
 

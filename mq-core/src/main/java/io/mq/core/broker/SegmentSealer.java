@@ -25,15 +25,16 @@ import java.util.WeakHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Encrypts what was stored before its shard began to, segment by segment. Each node does that with its own files.
+ * Encrypts segments that were written before their shard enabled encryption. Each node rewrites its own files, one
+ * segment at a time.
  *
- * <p>Confined to one thread, but for {@link #plainBytes}.
+ * <p>Confined to one thread, except for {@link #plainBytes}.
  */
 final class SegmentSealer {
 
     private static final Logger LOG = System.getLogger(SegmentSealer.class.getName());
 
-    /** Written between two looks at whether the node stops. */
+    /** The number of bytes rewritten between two checks for shutdown. */
     private static final int STEP_BYTES = 1 << 20;
 
     private static final long UNKNOWN = -1;
@@ -42,7 +43,7 @@ final class SegmentSealer {
     private final Keyring keyring;
     private final BatchSealer keys;
 
-    /** Logs with a damaged segment: it is left to those who may restore it. */
+    /** Logs with a corrupt segment. They are skipped, so that the file stays unchanged for an operator to repair. */
     private final Set<SegmentLog> damaged = Collections.newSetFromMap(new WeakHashMap<>());
 
     private volatile long plainBytes = UNKNOWN;
@@ -53,13 +54,13 @@ final class SegmentSealer {
         this.keys = keys;
     }
 
-    /** What is still to be encrypted, in bytes; empty before the first look at it. Any thread may ask. */
+    /** Returns the number of bytes that are not encrypted yet, or empty before the first scan. Thread-safe. */
     OptionalLong plainBytes() {
         long known = plainBytes;
         return known == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(known);
     }
 
-    /** Goes on for about so many bytes. */
+    /** Encrypts whole segments until about {@code bytesMax} bytes have been processed. */
     void advance(long bytesMax, BooleanSupplier isStopping) throws IOException {
         long budget = bytesMax;
         long plain = 0;
@@ -67,7 +68,7 @@ final class SegmentSealer {
             if (shard.state().keys().masterKeyId().isEmpty()) {
                 continue;
             }
-            // While another node fetches segments, they stay as they are.
+            // Segments must not change while another node is fetching them as part of a snapshot.
             boolean isAllowed = !shard.data().checkpointer().isLent();
             for (PartitionId partition : partitions(shard)) {
                 Optional<SegmentLog> log = shard.state().logs().find(partition);
@@ -98,7 +99,7 @@ final class SegmentSealer {
         return shard.state().catalog().topics().stream().flatMap(Topic::logs).toList();
     }
 
-    /** Answers how many bytes it took. */
+    /** Encrypts the log's oldest plaintext segment, and returns the number of bytes processed. */
     private long seal(Shard shard, PartitionId partition, SegmentLog log, BooleanSupplier isStopping)
             throws IOException {
         Optional<TopicKey> key = keys.keyOf(shard, partition.topicId());
@@ -112,7 +113,7 @@ final class SegmentSealer {
             return 0;
         }
         try (SegmentRewrite rewrite = begun.get()) {
-            // In one go, since half a segment is of no use.
+            // Finish the whole segment even if that exceeds the byte budget, because a partial rewrite is discarded.
             while (!isStopping.getAsBoolean() && !rewrite.advance(STEP_BYTES)) {
                 LOG.log(Level.DEBUG, "Encrypting a segment of {0}", partition);
             }
@@ -120,7 +121,7 @@ final class SegmentSealer {
         }
     }
 
-    /** The batch is opened again before anybody relies on it: it will be the only copy. */
+    /** Encrypts a batch and verifies the result by decrypting it, because the encrypted batch will be the only copy. */
     private static RecordBatch sealed(RecordBatch batch, PartitionId partition, long keyId, BatchCipher cipher) {
         if (batch.isSealed()) {
             return batch;

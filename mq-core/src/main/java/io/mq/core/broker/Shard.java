@@ -5,10 +5,10 @@ import io.mq.core.journal.Journal;
 import io.mq.core.state.ShardState;
 
 /**
- * A shard, as this node has it: commands for it may be submitted here whoever leads it.
+ * This node's replica of a shard. Commands can be submitted to it even if another node is the leader.
  *
- * @param number from 0 on; the first is the catalog's
- * @param journal where commands for it are submitted
+ * @param number the zero-based shard number; shard 0 holds the catalog
+ * @param journal the journal to which the shard's commands are submitted
  */
 record Shard(int number, ShardData data, Journal journal, Leadership leadership, Barriers barriers) {
 
@@ -20,7 +20,10 @@ record Shard(int number, ShardData data, Journal journal, Leadership leadership,
         return data.state();
     }
 
-    /** Whether all nodes know a version of mq that has this {@linkplain io.mq.core.command.Levels feature level}. */
+    /**
+     * Returns whether the shard has reached the given {@linkplain io.mq.core.command.Levels feature level}, which
+     * implies that all nodes support that level.
+     */
     boolean hasLevel(int level) {
         return state().featureLevel() >= level;
     }

@@ -20,18 +20,19 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a shard's checkpoint, journal and segments belong together. A start cuts the segments back to what the other
- * two know, which would destroy messages if one of those is missing or is an older copy. Changes nothing.
+ * Checks that a shard's checkpoint, journal and segments belong together, without changing them. Recovery truncates
+ * segment data that neither the checkpoint nor the journal covers, so a missing or outdated checkpoint or journal would
+ * destroy messages.
  *
- * @param hasLocalJournal whether the journal's files hold all commands after the checkpoint; false if a Raft log does
+ * @param hasLocalJournal true if local journal files hold all commands after the checkpoint, false if a Raft log does
  */
 record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
 
     /**
-     * To be called before the replay.
+     * Checks that the checkpoint and the journal exist and are current. Must be called before the replay.
      *
-     * @param checkpoint empty if the store does not exist
-     * @param seen is given each command that the local journal holds after the checkpoint
+     * @param checkpoint the checkpoint's position; empty if the store does not exist
+     * @param seen receives each command that the local journal holds after the checkpoint
      * @throws StartupException if the checkpoint or the journal is missing or too old
      * @throws CorruptFileException if the journal is damaged
      */
@@ -52,7 +53,8 @@ record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
                         applied,
                         seen.andThen(command -> reached.incrementAndGet()));
             } catch (CorruptFileException e) {
-                // The journal cannot be expected to reach back to a checkpoint that is too old.
+                // If the checkpoint is outdated, report that as the cause. The journal files that followed it may have
+                // been deleted normally.
                 if (!isCheckpointCurrent) {
                     throw oldCheckpoint(checkpoint, saved, e);
                 }
@@ -93,10 +95,11 @@ record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
     }
 
     /**
-     * To be called after the replay. A log is created only after the command that brings it is durable, so no crash leaves
-     * one that a local journal does not know. A Raft log has yet to bring such commands.
+     * Checks that the recovered state knows every log on disk. Must be called after the replay. A log is created only
+     * after its command is durable, so a crash cannot leave an unknown log. The check is skipped for a Raft log, whose
+     * commands are applied later.
      *
-     * @throws StartupException for segments that a later topic or side log would overwrite
+     * @throws StartupException if there are unknown segments, which a later topic or side log would overwrite
      */
     void requireKnownLogs(ShardState state) throws IOException {
         if (!hasLocalJournal) {

@@ -32,9 +32,11 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The part of the broker that keeps things: state, journal and checkpoints over one data directory. Opening it recovers:
- * the last checkpoint, the logs cut back to it, the journal replayed, and the result checkpointed at once, so that
- * nothing which is acknowledged from then on rests on files that an earlier process may have left unforced.
+ * The persistent part of a shard: its state, journal and checkpoints.
+ *
+ * <p>Opening a shard recovers it: it loads the last checkpoint, replays the journal, truncates the logs to match, and
+ * takes a new checkpoint. That checkpoint ensures that no later acknowledgement depends on files that the previous
+ * process did not fsync.
  */
 public final class ShardData implements Closeable {
 
@@ -49,11 +51,11 @@ public final class ShardData implements Closeable {
     private final Keyring keyring;
 
     /**
-     * What it runs on.
+     * A shard's dependencies on its environment.
      *
-     * @param threads makes the journal's writer; the thread must never be interrupted
-     * @param housekeeping prepares and recycles the journal's files
-     * @param keyring with the master keys that the node was given
+     * @param threads creates the journal's writer thread, which must never be interrupted
+     * @param housekeeping preallocates and recycles journal files
+     * @param keyring holds the master keys configured on this node
      */
     public record Platform(
             Disk disk,
@@ -81,10 +83,11 @@ public final class ShardData implements Closeable {
     }
 
     /**
-     * Recovers and starts. The directory and the store stay the caller's to close, the store only if this fails.
+     * Recovers a shard and starts its journal. The caller must close the data directory, and must also close the store
+     * if this method fails.
      *
-     * @param listenerOf makes the listener that is told of what happens after the recovery
-     * @throws StartupException saying what stands in the way
+     * @param listenerOf creates the listener for state changes after the recovery
+     * @throws StartupException if the shard cannot be recovered; the message gives the cause
      */
     static ShardData open(
             ShardDataConfig config,
@@ -181,8 +184,9 @@ public final class ShardData implements Closeable {
     }
 
     /**
-     * Whether a replicated log may keep payloads in files that it uses again. A version to which the node may go back could not
-     * read them, and plain text would stay in them after an encryption that is about to begin. Any thread may ask.
+     * Returns whether the Raft log may store payloads in separate, recycled files. This is not allowed while a rollback
+     * to a version that cannot read those files is possible. It is also not allowed while encryption is pending,
+     * because plaintext would remain in the files. Thread-safe.
      */
     public boolean mayKeepPayloadsApart() {
         boolean isEncryptionAhead =
@@ -190,21 +194,24 @@ public final class ShardData implements Closeable {
         return state.featureLevel() >= Levels.PAYLOADS && !isEncryptionAhead;
     }
 
-    /** @return false where the disk is full */
+    /** Takes a checkpoint. Returns false if the disk is full. */
     public boolean checkpoint() throws IOException {
         return checkpointer.checkpoint(journal);
     }
 
     /**
-     * Replaces everything by another node's checkpoint; see {@link Checkpointer#install}.
+     * Replaces the shard's state and files with a snapshot from another node. See {@link Checkpointer#install}.
      *
-     * @return up to where this node has everything now
+     * @return the log position that the shard's state has reached afterwards
      */
     public LogPosition install(IncomingSnapshot snapshot, RaftLog.Replica replica) throws IOException {
         return checkpointer.install(snapshot, journal, replica);
     }
 
-    /** Finishes what was submitted and closes everything; whoever wants a quick next start checkpoints before. */
+    /**
+     * Completes the submitted commands and closes all files. Takes no checkpoint, so callers that want a fast restart
+     * should take one first.
+     */
     @Override
     public void close() throws IOException {
         journal.close();

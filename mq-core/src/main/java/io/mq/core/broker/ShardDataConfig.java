@@ -6,19 +6,24 @@ import io.mq.core.journal.JournalConfig;
 import io.mq.core.memory.MemoryLimits;
 import io.mq.core.memory.Share;
 
-/** Sizes of the part of the broker that keeps things. */
+/** The size limits for a shard's journal, open files and tail cache. */
 public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
 
-    /** Larger rounds force no more bytes per second, and make whoever waits for the next one wait longer. */
+    /**
+     * The maximum size of a group commit. Larger groups do not increase throughput, and add latency for the next group.
+     */
     private static final int ROUND_BYTES_MAX = 4 << 20;
 
-    /** From here on a segment's force of its own costs less than writing the bytes twice. */
+    /**
+     * Appends of at least this size are written only to their segment, and the journal just references them. At this
+     * size an extra fsync costs less than writing the data twice.
+     */
     private static final int PLACED_BYTES_MIN = 256 << 10;
 
-    /** A log writes to one file and is read from others meanwhile. */
+    /** The minimum number of open files per shard. A log writes to one file while consumers read from others. */
     private static final int OPEN_FILES_MIN = 8;
 
-    /** What each of several shards of a node may take. */
+    /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
     ShardDataConfig share(int shards) {
         return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / shards), tailBytesMax / shards);
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * All shards of a node, and what they hold as one. A node without a cluster has one.
+ * All shards of a node, with a combined view of their state. A node that is not in a cluster has one shard.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Shards {
 
@@ -21,10 +21,12 @@ final class Shards {
     private final StateView state;
     private final boolean hasOthers;
 
-    /** Remembered, since a shard has no level while its state is replaced by another node's. */
+    /**
+     * Stays true once set, because a shard's feature level is temporarily reset while the shard installs a snapshot.
+     */
     private volatile boolean spreadsReaders;
 
-    /** @param hasOthers whether other nodes keep the same shards */
+    /** @param hasOthers whether the shards are replicated to other nodes */
     Shards(List<Shard> all, boolean hasOthers) {
         this.all = List.copyOf(all);
         this.state = new StateView(all.stream().map(Shard::state).toList());
@@ -39,30 +41,33 @@ final class Shards {
         return all.size();
     }
 
-    /** The one that has the catalog. */
+    /** Returns shard 0, which holds the catalog. */
     Shard catalog() {
         return all.get(0);
     }
 
-    /** Those without the catalog: they have to be told of what is in it. */
+    /** Returns all shards except the catalog shard. Catalog changes must be propagated to them. */
     List<Shard> others() {
         return all.subList(1, all.size());
     }
 
-    /** The one that holds a partition. */
+    /** Returns the shard that holds a partition. */
     Shard of(Topic topic, int partition) {
         return all.get(topic.shardOf(partition));
     }
 
     /**
-     * The one whose leader serves readers of this name, and knows the members of a group that has it. Clients reckon it, too:
-     * proto/mq_admin.proto tells them how.
+     * Returns the shard whose leader is the coordinator for a group name, or for a topic name if the consumer has no
+     * group. Clients compute the same mapping, as specified in proto/mq_admin.proto.
      */
     Shard home(String name) {
         return spreadsReaders() ? all.get(Partitioner.homeOf(name, all.size())) : catalog();
     }
 
-    /** Whether all shards' leaders serve readers; else that of the catalog does, which older versions of mq rely on. */
+    /**
+     * Returns whether group coordinators are spread over all shard leaders. If false, the catalog's leader coordinates
+     * all groups, as older versions of mq expect.
+     */
     boolean spreadsReaders() {
         if (!spreadsReaders && all.size() > 1 && haveLevel(Levels.SCALE_OUT)) {
             spreadsReaders = true;
@@ -78,7 +83,10 @@ final class Shards {
         return state;
     }
 
-    /** Completes when this node has applied everything that was committed before; fails where a shard commits nothing. */
+    /**
+     * Returns a future that completes when this node has applied every command committed before this call. The future
+     * fails if a shard cannot commit.
+     */
     CompletableFuture<Void> caughtUp() {
         return caughtUp(all);
     }
@@ -88,12 +96,15 @@ final class Shards {
         return caughtUp(List.of(of(topic, partition)));
     }
 
-    /** Like {@link #caughtUp()}, for some shards. */
+    /** Like {@link #caughtUp()}, for the given shards only. */
     CompletableFuture<Void> caughtUp(Collection<Shard> some) {
         return hasOthers ? passBarriers(some) : CompletableFuture.completedFuture(null);
     }
 
-    /** Completes when everything has been applied that this node has submitted before; fails as {@link #caughtUp()} does. */
+    /**
+     * Returns a future that completes when every command that this node has submitted so far is applied. Unlike
+     * {@link #caughtUp()}, it also waits on a single node. The future fails if a shard cannot commit.
+     */
     CompletableFuture<Void> passBarriers() {
         return passBarriers(all);
     }
@@ -104,14 +115,16 @@ final class Shards {
     }
 
     /**
-     * Does something with a topic that this node may not have heard of yet, though another one has answered that it is
-     * there.
+     * Runs an action on a topic. With several shards, catches up first if the topic is unknown, because it may just
+     * have been created through another node.
      */
     <T> CompletableFuture<T> withTopic(String name, Function<Topic, CompletableFuture<T>> action) {
         return withPartition(name, 0, action);
     }
 
-    /** The same where this node may not have heard yet that a partition was added. */
+    /**
+     * Like {@link #withTopic}, but also catches up if the partition is unknown, because it may just have been added.
+     */
     <T> CompletableFuture<T> withPartition(String name, int partition, Function<Topic, CompletableFuture<T>> action) {
         Optional<Topic> known = state.topic(name).filter(topic -> partition < topic.partitions());
         return known.isPresent() || all.size() == 1

@@ -10,16 +10,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a topic so that its copies can be made unreadable, too. Logs, checkpoints and backups keep its key wrapped by the master
- * key, so the cluster goes on to a spare master key after the deletion, and the operator destroys those before it.
+ * Deletes a topic and makes its copies unreadable (crypto-shredding). Logs, checkpoints and backups still contain the
+ * topic key, wrapped by the master key. The cluster therefore switches to a spare master key after the deletion, and
+ * the operator destroys the older master keys.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Shredder {
 
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
-    /** Ten seconds: a thousand topics are wrapped anew in that time, and no client has given up. */
+    /**
+     * The maximum number of polls for the end of the key rotation. They take ten seconds, which is enough to rewrap a
+     * thousand topic keys and shorter than client timeouts.
+     */
     private static final int LOOKS_MAX = 100;
 
     private final Shards shards;
@@ -34,7 +38,10 @@ public final class Shredder {
         this.keyring = keyring;
     }
 
-    /** Fails with {@link Reason#MASTER_KEY_MISSING}, and deletes nothing, unless all nodes encrypt and have a spare key. */
+    /**
+     * Deletes a topic and rotates the master key. Fails with {@link Reason#MASTER_KEY_MISSING}, without deleting
+     * anything, unless all nodes use encryption and have a spare key.
+     */
     public CompletableFuture<Shredded> shred(String name) {
         return shards.caughtUp()
                 .thenCompose(done -> {
@@ -71,7 +78,10 @@ public final class Shredder {
         return BrokerException.of(Reason.MASTER_KEY_MISSING, text);
     }
 
-    /** The key is chosen only after the deletion: another shredding may have put the topic under the one that was spare before. */
+    /**
+     * Switches to the next spare master key. The key is chosen only after the topic's deletion, because a concurrent
+     * shred may have wrapped this topic's key with the previous spare.
+     */
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()
                 .thenApply(done -> requireSpareKey())
@@ -84,7 +94,10 @@ public final class Shredder {
                 });
     }
 
-    /** The shards' leaders wrap the other keys anew by themselves, also when nobody waits for it. */
+    /**
+     * Polls until the key rotation is complete, and yields false if the polls run out. The shard leaders continue the
+     * rotation in either case.
+     */
     private CompletableFuture<Boolean> settled(int looks) {
         boolean isSettled = seals.isSettled();
         return isSettled || looks == 0

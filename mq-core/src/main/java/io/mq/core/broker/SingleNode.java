@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What there is to say of a node that belongs to no cluster. */
+/** Implements the cluster operations for a node that is not in a cluster. Only describe and upgrade are supported. */
 final class SingleNode implements ClusterOperations {
 
     private final BrokerStatus status;

@@ -3,5 +3,5 @@ package io.mq.core.broker;
 import io.mq.core.command.SeekCommand;
 import java.util.List;
 
-/** What a seek did, or would do, in one topic. */
+/** The result of a seek, or of its dry run, in one topic. */
 public record SoughtTopic(TopicDescription topic, List<SeekCommand.Sought> partitions) {}

@@ -15,7 +15,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
 
-/** Passes what happens to a shard's state on to those whom it concerns. */
+/** Forwards changes of a shard's state to the subscriptions, queue dispatchers, metrics and keyring. */
 final class StateChangeRelay implements StateListener {
 
     private static final Logger LOG = System.getLogger(StateChangeRelay.class.getName());
@@ -25,13 +25,13 @@ final class StateChangeRelay implements StateListener {
     private final Keyring keyring;
     private final Executor upkeep;
 
-    /** Set before anything happens. */
+    /** Set by {@link #connect} before the first event. */
     private volatile StateView state;
 
     private volatile Subscriptions subscriptions;
     private volatile Dispatchers dispatchers;
 
-    /** @param isCatalog whether it is the shard that has the catalog */
+    /** @param isCatalog whether this relay belongs to the catalog shard */
     StateChangeRelay(boolean isCatalog, Figures figures, Keyring keyring, Executor upkeep) {
         this.isCatalog = isCatalog;
         this.figures = figures;
@@ -39,7 +39,10 @@ final class StateChangeRelay implements StateListener {
         this.upkeep = upkeep;
     }
 
-    /** To be called once all shards are there, and before anything happens to one of them. */
+    /**
+     * Sets the receivers of the events. Must be called after all shards are open and before any of them applies a new
+     * command.
+     */
     void connect(StateView all, Subscriptions readers, Dispatchers ofQueues) {
         dispatchers = ofQueues;
         state = all;

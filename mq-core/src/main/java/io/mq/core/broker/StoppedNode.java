@@ -9,14 +9,15 @@ import java.io.Closeable;
 import java.nio.file.Path;
 
 /**
- * The data directory of a node that does not run, for a launcher that changes what lies beside the data. It sees this class
- * through a class loader of its own, and so none of its types. What stands in the way is told by {@link StartupReport}.
+ * Lets the launcher find and lock the data directory of a stopped node, so that it can change other files in that
+ * directory. The signatures use only JDK types, because the launcher loads this class through a separate class loader.
+ * Errors are reported through {@link StartupReport}.
  */
 public final class StoppedNode {
 
     private StoppedNode() {}
 
-    /** The directory that a node would start in; empty where something stands in the way. */
+    /** Returns the configured data directory, or an empty string if the configuration is invalid. */
     public static String dataDirectory() {
         try {
             return ProcessSource.read().get(NodeSettings.DATA_DIR).toString();
@@ -27,8 +28,8 @@ public final class StoppedNode {
     }
 
     /**
-     * Keeps a node from starting in a data directory until it is closed. A directory that is new is created and stamped,
-     * as by a first start.
+     * Locks a data directory, so that no node can start in it until the returned lock is closed. A missing directory is
+     * created and initialized, as at a node's first start.
      */
     public static Closeable lock(String dataDirectory) {
         BrokerPlatform platform = BrokerPlatform.real(BrokerListener.NONE);

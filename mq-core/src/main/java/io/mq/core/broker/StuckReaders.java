@@ -9,27 +9,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Readers whose clients go away again and again right behind the same message, and so never get past it.
+ * Detects consumers that repeatedly disconnect right after receiving the same message, and therefore never get past it.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class StuckReaders {
 
     private static final Logger LOG = System.getLogger(StuckReaders.class.getName());
 
-    /** The first and the second time may have another cause. */
+    /**
+     * The number of consecutive disconnects at one offset after which a consumer counts as stuck. One or two may be a
+     * coincidence.
+     */
     private static final int TIMES = 3;
 
-    /** How many readers are remembered: those that went away last. */
+    /** The maximum number of consumers tracked. The one that disconnected longest ago is evicted first. */
     private static final int READERS_MAX = 1000;
 
     private final Map<Reader, Ends> ends = new LinkedHashMap<>();
 
     /**
-     * Who reads a partition.
+     * Identifies the consumer of a partition.
      *
-     * @param group empty for a reader without one
-     * @param client the host that a reader without a group calls from; empty with a group
+     * @param group the group name; empty for a consumer without a group
+     * @param client the client's host for a consumer without a group; otherwise empty
      */
     public record Reader(String group, String client, String topic, int partition) {
 
@@ -39,14 +42,14 @@ public final class StuckReaders {
         }
     }
 
-    /** @param bytes of the message, as it was sent */
+    /** @param bytes the size of the message as sent */
     private record Ends(long offset, int bytes, String advice, int times) {}
 
     /**
-     * The client of a reader went away right behind a message.
+     * Records that a consumer disconnected right after it was sent a message.
      *
-     * @param bytes of the message, as it was sent
-     * @param advice why clients do so, and what helps, to end the sentence
+     * @param bytes the size of the message as sent
+     * @param advice the likely cause and its fix, appended to the warning
      */
     public synchronized void ended(Reader reader, long offset, int bytes, String advice) {
         Ends before = ends.remove(reader);
@@ -63,7 +66,7 @@ public final class StuckReaders {
         }
     }
 
-    /** A reader has got past the messages that it was sent. */
+    /** Resets the disconnect count of a consumer that has made progress. */
     public synchronized void passed(Reader reader) {
         ends.remove(reader);
     }
@@ -73,7 +76,7 @@ public final class StuckReaders {
                 .formatted(reader, end.times, end.offset, reader.topic, reader.partition, end.bytes, end.advice);
     }
 
-    /** What keeps a group from going on in a partition, for people; nothing as a rule. */
+    /** Returns a message for each partition in which the group is stuck. The list is normally empty. */
     synchronized List<String> problems(String group, List<GroupPartition> partitions) {
         return partitions.stream()
                 .map(partition -> problem(new Reader(group, "", partition.topic(), partition.partition()), partition))

@@ -5,22 +5,22 @@ import io.mq.core.overview.Gauges;
 import java.util.List;
 
 /**
- * A topic and what is in it now.
+ * A topic and the current size of its contents.
  *
- * @param scheduled messages that are not due yet
+ * @param scheduled the number of scheduled messages that are not due yet
  */
 public record TopicDescription(Topic topic, List<PartitionDescription> partitions, long scheduled) {
 
     /**
-     * One partition.
+     * The offset range and size of one partition.
      *
-     * @param start the first offset that is kept
-     * @param end the offset that the next message gets
-     * @param bytes stored
+     * @param start the oldest retained offset
+     * @param end the offset that the next message will get
+     * @param bytes the size on disk
      */
     public record PartitionDescription(int partition, long start, long end, long bytes) {}
 
-    /** Messages kept in all partitions. */
+    /** Returns the number of retained messages in all partitions. */
     public long messages() {
         return partitions.stream().mapToLong(p -> p.end() - p.start()).sum();
     }

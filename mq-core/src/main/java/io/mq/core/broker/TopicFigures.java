@@ -2,7 +2,7 @@ package io.mq.core.broker;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What went through a topic since this node started. Safe for use by any thread. */
+/** Counts a topic's traffic on this node since startup. Thread-safe. */
 public final class TopicFigures {
 
     private final LongAdder publishedMessages = new LongAdder();
@@ -48,17 +48,20 @@ public final class TopicFigures {
         return deliveredBytes.sum();
     }
 
-    /** Messages that readers were not sent because nobody can read them; those of each reader count. */
+    /**
+     * Returns the number of malformed messages that were skipped during delivery. A message counts once for each reader
+     * that skipped it.
+     */
     public long unreadableMessages() {
         return unreadableMessages.sum();
     }
 
-    /** Messages per second, averaged over the last ten seconds or so. */
+    /** Returns the messages published per second, averaged over about ten seconds. */
     public double publishedPerSecond() {
         return publishRate.perSecond();
     }
 
-    /** Messages per second, averaged over the last ten seconds or so. */
+    /** Returns the messages delivered per second, averaged over about ten seconds. */
     public double deliveredPerSecond() {
         return deliveryRate.perSecond();
     }

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has the shards without the catalog know what is in it. Whoever changes the catalog tells them; where that did not reach
- * one of them, the node that leads it finds out.
+ * Propagates topic changes from the catalog to the other shards. The node that changes the catalog also submits the
+ * change to each shard. If that fails, the shard's leader later detects the difference and repairs it.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class TopicSpread {
 
@@ -26,7 +26,7 @@ final class TopicSpread {
         this.shards = shards;
     }
 
-    /** Completes when all shards know a topic that the catalog has. */
+    /** Copies a created or altered topic to the other shards. The future completes when all of them have applied it. */
     CompletableFuture<Void> put(Topic topic) {
         return topic.shards() == 1
                 ? CompletableFuture.completedFuture(null)
@@ -37,7 +37,9 @@ final class TopicSpread {
         return shard.journal().submit(new PutTopicCommand(topic, shard.hasLevel(Levels.SCALE_OUT)));
     }
 
-    /** Completes when all shards have let go of a topic that the catalog has no more. */
+    /**
+     * Removes a deleted topic from the other shards. The future completes when all of them have applied the deletion.
+     */
     CompletableFuture<Void> delete(Topic topic) {
         return topic.shards() == 1
                 ? CompletableFuture.completedFuture(null)
@@ -56,7 +58,7 @@ final class TopicSpread {
         return CompletableFuture.allOf(told.toArray(CompletableFuture[]::new));
     }
 
-    /** Tells the shards that this node leads what they have missed; to be called now and then. */
+    /** Applies missed topic changes to the shards that this node leads. Must be called periodically. */
     void mend() {
         shards.others().stream().filter(shard -> shard.leadership().isLeading()).forEach(this::mend);
     }
@@ -76,7 +78,10 @@ final class TopicSpread {
         return shards.catalog().state().catalog().find(topicId).isEmpty();
     }
 
-    /** What the catalog does not know, it may not know yet, or not while it is replaced by another node's. */
+    /**
+     * Deletes a topic from a shard only if the catalog records its deletion. A topic can also be missing because this
+     * node's catalog replica lags or is installing a snapshot.
+     */
     private void deleteWhereDeleted(Shard shard, Topic topic) {
         Shard catalog = shards.catalog();
         log(

@@ -28,7 +28,7 @@ import java.util.function.Function;
 /**
  * Creates, alters, deletes and describes topics.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Topics {
 
@@ -42,7 +42,10 @@ public final class Topics {
     private final int segmentBytes;
     private final InstantSource clock;
 
-    /** Set once while the broker is assembled: queues are built after topics. */
+    /**
+     * Set once during startup. It cannot be a constructor argument, because the queues that supply it are created after
+     * this object.
+     */
     private volatile Function<Topic, CompletableFuture<Void>> beforeDeletion;
 
     Topics(
@@ -65,10 +68,10 @@ public final class Topics {
     }
 
     /**
-     * Creates a topic; one that is there with the same settings is fine.
+     * Creates a topic. Also succeeds if the topic already exists with the same settings.
      *
-     * @param partitions 0 means 1
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @param partitions the number of partitions; 0 means 1
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Created> create(String name, int partitions, TopicConfig config) {
         Names.requireValid("name", name, limits.nameCharsMax());
@@ -85,7 +88,7 @@ public final class Topics {
                 .thenCompose(created -> spread.put(created.topic()).thenApply(told -> created));
     }
 
-    /** The topic that takes a topic's dead letters, created where it is missing. */
+    /** Returns a topic's dead-letter topic, and creates it with one partition if it does not exist. */
     CompletableFuture<Topic> createDeadLetterTopic(Topic origin) {
         String name = origin.name() + Names.DEAD_LETTER_SUFFIX;
         Optional<Topic> present = state.topic(name);
@@ -94,10 +97,14 @@ public final class Topics {
                 : create(name, 1, TopicConfig.DEFAULTS).thenApply(Created::topic);
     }
 
-    /** The same with a partition for each of the topic's. No limit counts here: a dead letter must have somewhere to go. */
+    /**
+     * Returns a topic's dead-letter topic, created or extended to have one partition per partition of the origin. The
+     * limits on topics and partitions do not apply, because dead letters must always have a destination.
+     */
     CompletableFuture<Topic> mirror(Topic origin) {
         if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
-            // A log group that became a queue group may read such a topic.
+            // Queue groups normally reject topic names this long, but a group that was converted from a log group may
+            // already read such a topic.
             return CompletableFuture.failedFuture(Bounds.invalid(
                     "topic",
                     "has no room in its name for '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
@@ -110,10 +117,11 @@ public final class Topics {
     }
 
     /**
-     * Changes a topic.
+     * Changes a topic's partition count or settings.
      *
-     * @param partitions the new number, at least the present one; 0 leaves it
-     * @throws BrokerException where the request is refused at once; a later refusal fails the future
+     * @param partitions the new partition count, which must not be lower than the current one; 0 keeps the current
+     *     count
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Topic> alter(String name, int partitions, TopicConfig change) {
         Topic topic = state.requireTopic("name", name);
@@ -126,12 +134,12 @@ public final class Topics {
                 .thenCompose(altered -> spread.put(altered).thenApply(told -> altered));
     }
 
-    /** @param preparation a deletion waits for it, and fails where it fails */
+    /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */
     void beforeDeletion(Function<Topic, CompletableFuture<Void>> preparation) {
         beforeDeletion = preparation;
     }
 
-    /** Deletes a topic with all its messages and all offsets committed in it; the next checkpoint frees its disk. */
+    /** Deletes a topic with its messages and committed offsets. The next checkpoint frees the disk space. */
     public CompletableFuture<Topic> delete(String name) {
         Topic topic = state.requireTopic("name", name);
         return beforeDeletion
@@ -139,11 +147,11 @@ public final class Topics {
                 .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
-                // It is gone; a shard that is not told now will be.
+                // Ignore failures here. The catalog has the deletion, and shards that miss it are repaired later.
                 .thenCompose(deleted -> spread.delete(deleted).handle((told, failure) -> deleted));
     }
 
-    /** All topics, by name. */
+    /** Returns all topics, sorted by name. */
     public List<TopicDescription> list() {
         return state.topics().stream().map(this::describe).toList();
     }
@@ -205,7 +213,7 @@ public final class Topics {
     }
 
     private Instant now() {
-        // The journal keeps milliseconds; more here would not survive a restart.
+        // Use millisecond precision, as the journal does, so that the value is the same after a restart.
         return Instant.ofEpochMilli(clock.millis());
     }
 }

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * What a broker does without being asked: checkpoints, retention, scrubbing, a look at the disk, ending stuck
- * subscribers, and rates.
+ * Schedules the broker's periodic maintenance tasks, such as checkpoints, retention, scrubbing, disk space checks,
+ * ending stalled subscriptions and rate sampling.
  */
 public final class Upkeep {
 
@@ -31,17 +31,20 @@ public final class Upkeep {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** Delays, leases and waits end so much late at the most. */
+    /** The interval of queue maintenance. Message delays, leases and long polls expire at most this much too late. */
     private static final Duration QUEUE_TICK = Duration.ofMillis(100);
 
-    /** Producers forgotten by one command: it is to stay small beside the messages of a round. */
+    /**
+     * The maximum number of producers expired by one command. The limit keeps the command small compared with the
+     * messages in the same group commit.
+     */
     private static final int EXPIRED_MAX = 1000;
 
     /**
-     * When and how much.
+     * The intervals and limits of the maintenance tasks.
      *
-     * @param retention for topics that do not say
-     * @param retentionBytes for topics that do not say
+     * @param retention the default retention time, for topics that do not set their own
+     * @param retentionBytes the default retention size, for topics that do not set their own
      */
     record Schedule(
             Duration checkpointInterval,
@@ -83,12 +86,12 @@ public final class Upkeep {
     private final InstantSource clock;
     private final LongSupplier nanoClock;
 
-    /** Confined to the expiry of producers. */
+    /** Accessed only by the producer expiry task. */
     private final ClockLeaps leaps;
 
     private long lastSampleNanos;
 
-    /** When the scrubber last began from the beginning. Confined to the scrubbing task. */
+    /** The start time of the scrubber's latest pass. Accessed only by the scrubbing task. */
     private long scrubStartNanos;
 
     Upkeep(
@@ -129,7 +132,7 @@ public final class Upkeep {
         void run() throws IOException;
     }
 
-    /** Starts everything; stopping the scheduler stops it. */
+    /** Schedules all tasks. They run until the scheduler is shut down. */
     void startOn(ScheduledExecutorService scheduler) {
         repeat(scheduler, "disk space check", TICK, diskSpace::refresh);
         for (Shard shard : shards.all()) {
@@ -138,7 +141,8 @@ public final class Upkeep {
         if (shards.count() > 1) {
             repeat(scheduler, "look at other shards' topics", TICK, spread::mend);
             repeat(scheduler, "look at other shards' groups", SECOND, registry::spread);
-            // Homes change with the feature level, too.
+            // Raising the feature level can also move a group's coordinator, so reacting to leader changes is not
+            // enough.
             repeat(scheduler, "look for readers of other nodes", SECOND, subscriptions::endElsewhere);
         }
         repeat(
@@ -172,7 +176,7 @@ public final class Upkeep {
             try {
                 task.run();
             } catch (IOException | RuntimeException e) {
-                // An exception would silently end the repetition; the next attempt may do better.
+                // An uncaught exception would silently cancel the periodic task, although the next run may succeed.
                 LOG.log(Level.WARNING, "The " + name + " failed and will be repeated", e);
             }
         };
@@ -192,11 +196,11 @@ public final class Upkeep {
         }
     }
 
-    /** Journals which producers are to be forgotten. */
+    /** Submits commands that expire idle producers in the shards that this node leads. */
     void expireProducers() {
         Instant idleSince = clock.instant().minus(schedule.producerExpiration);
         if (leaps.isWithin(schedule.producerExpiration)) {
-            // A producer that is forgotten while it sends may have something stored twice.
+            // After a clock jump, active producers may look idle. Expiring one could let its retries be stored twice.
             return;
         }
         shards.all().stream()
@@ -215,7 +219,10 @@ public final class Upkeep {
         }
     }
 
-    /** What is little would otherwise be read again and again, at full speed, for ever. */
+    /**
+     * Runs one step of the scrubber. A new pass starts at most once per scrub interval; otherwise a small data set
+     * would be reread continuously.
+     */
     private void scrub() {
         if (scrubber.isBetweenPasses()) {
             long now = nanoClock.getAsLong();

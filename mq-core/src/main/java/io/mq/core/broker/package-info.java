@@ -1,2 +1,4 @@
-/** The broker as every edge sees it, and how it is put together. */
+/**
+ * The broker's operations as used by the gRPC and REST APIs, and the code that assembles a broker from its components.
+ */
 package io.mq.core.broker;

@@ -9,46 +9,55 @@ import java.nio.file.Path;
 import java.util.function.BiConsumer;
 
 /**
- * Keeps the last checkpoint.
+ * Stores a shard's latest checkpoint.
  *
  * <h2>Durability</h2>
- * {@link #save} is one transaction: when it returns, the change is on disk as a whole; when it fails or the machine
- * stops, nothing of it is.
+ *
+ * {@link #save} is a single transaction. When it returns, the whole change is on disk. If it fails or the machine
+ * crashes first, none of the change is stored.
  *
  * <h2>Threads</h2>
- * One thread at a time.
+ *
+ * Only one thread at a time may use a store.
  *
  * <h2>Failure</h2>
- * A failed save may be repeated, alone or together with later changes. A damaged store throws {@link
- * io.mq.core.file.CorruptFileException}.
+ *
+ * A failed save may be retried, alone or merged with later changes. A corrupt store throws
+ * {@link io.mq.core.file.CorruptFileException}.
  */
 public interface CheckpointStore extends Closeable {
 
-    /** Opens the store in a directory of its own. */
+    /** Opens a checkpoint store in its dedicated directory. */
     @FunctionalInterface
     interface Opener {
         CheckpointStore open(Path directory) throws IOException;
     }
 
-    /** False until the first save has created the store: a start that is refused leaves no empty one behind. */
+    /**
+     * Returns whether the store exists on disk. The first save creates it, so a failed startup does not leave an empty
+     * store behind.
+     */
     default boolean exists() {
         return true;
     }
 
-    /** All that was saved; {@link StateImage#EMPTY} in a new store. */
+    /** Loads the saved state. Returns {@link StateImage#EMPTY} for a new store. */
     StateImage load() throws IOException;
 
-    /** Passes each saved row of a table to a visitor. A store on disk does so without keeping the rows on the heap. */
+    /**
+     * Passes each saved row of a table to a visitor. A disk-based store streams the rows instead of loading them all
+     * into the heap.
+     */
     default <K, V> void scan(StateTable<K, V> table, BiConsumer<K, V> visitor) throws IOException {
         load().rows(table).forEach(visitor);
     }
 
     void save(StateDelta delta) throws IOException;
 
-    /** Saves this in place of everything there is; as {@link #save}, one transaction. */
+    /** Replaces the entire contents of the store, in a single transaction. */
     void replace(StateImage image) throws IOException;
 
-    /** May be called twice. */
+    /** Closes the store. Idempotent. */
     @Override
     void close() throws IOException;
 }

@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Moves what the journal holds to its final place: forces the segments that changed, then saves what changed in one
- * transaction, then lets the journal's files go. In this order a crash at any point leaves a checkpoint whose segments
- * are on disk and a journal with everything after it.
+ * Takes a shard's checkpoints. A checkpoint fsyncs the changed segments, then saves the changed state in one
+ * transaction, and then releases the journal files that it covers. With this order, a crash at any point leaves a
+ * checkpoint whose segments are on disk, and a journal with all later commands.
  *
- * <p>Any thread that nobody interrupts may call, since it waits for the disk; one checkpoint runs at a time.
+ * <p>Thread-safe; checkpoints run one at a time. Callers block on disk I/O and must not be interrupted.
  */
 public final class Checkpointer {
 
@@ -36,31 +36,34 @@ public final class Checkpointer {
     private final DeletedTopics deletedTopics;
     private final LongSupplier nanoClock;
 
-    /** Guarded by {@code this}. A change that could not be saved, to be saved with the next; null while there is none. */
+    /** Changes from a failed save, to be included in the next save; null if there are none. Guarded by {@code this}. */
     private StateDelta unsaved;
 
-    /** Guarded by {@code this}. Negative at first, so that each start saves, which creates a missing store. */
+    /**
+     * The log index of the last saved checkpoint. Initially negative, so that every startup saves once and thereby
+     * creates a missing store. Guarded by {@code this}.
+     */
     private long savedIndex = -1;
 
-    /** Guarded by {@code this}. What an open snapshot may need of files that a saved checkpoint does not. */
+    /** File cleanup that is postponed because an open snapshot may still need the files. Guarded by {@code this}. */
     private LogFiles kept = LogFiles.NONE;
 
     /** Guarded by {@code this}. */
     private int openSnapshots;
 
-    /** Guarded by {@code this}. */
+    /** The number of snapshots opened so far, used to give each a unique number. Guarded by {@code this}. */
     private long snapshots;
 
-    /** The journal's {@link Journal#bytesWritten} when the last saved checkpoint was taken. */
+    /** The value of {@link Journal#bytesWritten} when the last saved checkpoint was taken. */
     private final AtomicLong coveredBytes = new AtomicLong();
 
-    /** Whether somebody waits for what only a checkpoint does, such as freeing disk. */
+    /** Whether an early checkpoint has been requested, for example to free disk space. */
     private volatile boolean isWanted;
 
     private volatile long completedNanos;
     private volatile IOException lastFailure;
 
-    /** @param journalBytes what the journal had written by then */
+    /** @param journalBytes the number of bytes that the journal had written when the delta was taken */
     private record Taken(StateDelta delta, long journalBytes) {}
 
     public Checkpointer(ShardState state, CheckpointStore store, ShardDirectory directory, LongSupplier nanoClock) {
@@ -73,11 +76,11 @@ public final class Checkpointer {
     }
 
     /**
-     * Takes a checkpoint and waits for it.
+     * Takes a checkpoint and blocks until it is saved.
      *
-     * @return false where the disk is full and there is nothing to checkpoint safely; the journal keeps everything
-     * @throws IOException where the store failed, and what changed is kept for the next attempt; where a force or the
-     *     journal has failed, and there are no more checkpoints
+     * @return false if the disk is full and no safe checkpoint is possible; the journal then retains all commands
+     * @throws IOException if the store fails, in which case the changes are kept for the next attempt; or if an fsync
+     *     or the journal has failed, in which case no further checkpoints are possible
      */
     public synchronized boolean checkpoint(Journal journal) throws IOException {
         isWanted = false;
@@ -94,43 +97,46 @@ public final class Checkpointer {
         try {
             force(delta);
         } catch (IOException e) {
-            // The segments may lack what only the journal still has: nothing more may be promised on this disk.
+            // After a failed fsync, the segments may have lost data that only the journal still holds. Fail the
+            // journal, so that nothing more is acknowledged on this disk.
             journal.poison(e);
             throw e;
         }
         save(delta);
         coveredBytes.set(taken.get().journalBytes);
         if (openSnapshots == 0) {
-            // Whoever fetches a snapshot needs the journal from there on.
+            // Release the journal only if no snapshot is open. A node that fetches a snapshot needs the entries that
+            // follow it.
             journal.release(delta.applied());
         }
         return true;
     }
 
-    /** Lends the last checkpoint to another node, with all files that belong to it. */
+    /** Opens the last checkpoint and its segment files as a snapshot for another node to fetch. */
     public synchronized OutgoingSnapshot openSnapshot() throws IOException {
         StateImage image = store.load();
         openSnapshots++;
         return OutgoingSnapshot.of(directory, image, ++snapshots, this::snapshotClosed);
     }
 
-    /** Whether another node fetches a snapshot. */
+    /** Returns whether another node is currently fetching a snapshot. */
     public synchronized boolean isLent() {
         return openSnapshots > 0;
     }
 
     private synchronized void snapshotClosed() {
         openSnapshots--;
-        // The next checkpoint frees what was kept.
+        // Request a checkpoint, which deletes the files that were retained for the snapshot.
         isWanted = true;
     }
 
     /**
-     * Replaces the state and all that is stored by another node's checkpoint.
+     * Replaces the shard's state and files with a snapshot from another node. The snapshot is discarded if it is not
+     * ahead of the current state.
      *
-     * @return up to where this node has everything now; the snapshot is not used where that is no further than before
-     * @throws IOException where the snapshot did not arrive as it should, and nothing has changed; or where it could not
-     *     be put in place, and the journal has failed
+     * @return the log position that the shard's state has reached afterwards
+     * @throws IOException if the snapshot is incomplete or corrupt, in which case nothing has changed; or if the
+     *     installation fails, in which case the journal has failed too
      */
     public synchronized LogPosition install(IncomingSnapshot snapshot, Journal journal, RaftLog.Replica replica)
             throws IOException {
@@ -156,10 +162,11 @@ public final class Checkpointer {
         return installed;
     }
 
-    /** Looks at the state, on the journal's thread. */
+    /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */
     private Optional<Taken> take(Journal journal, LogPosition applied) {
         if (!journal.isHealthy()) {
-            // A change taken earlier may be in doubt; saving a later one would make the journal forget it.
+            // An earlier checkpoint's changes may not be durable. Saving a later checkpoint would release the journal
+            // entries needed to recover them.
             throw new IllegalStateException(
                     "the journal has failed; only a restart, which verifies all files, goes on");
         }
@@ -168,9 +175,9 @@ public final class Checkpointer {
     }
 
     /**
-     * Takes the checkpoint that ends a recovery, before a journal runs.
+     * Takes the checkpoint at the end of recovery, before the journal is opened.
      *
-     * @return false where the disk is full
+     * @return false if the disk is full
      */
     public synchronized boolean checkpointAfterReplay(LogPosition applied) throws IOException {
         Optional<StateDelta> delta = state.takeDelta(applied);
@@ -209,7 +216,10 @@ public final class Checkpointer {
         freeDisk(delta.files());
     }
 
-    /** Deletes what the saved checkpoint no longer needs. What cannot be deleted now goes with a later checkpoint or start. */
+    /**
+     * Deletes the files that the saved checkpoint no longer needs. Files that cannot be deleted now are deleted by a
+     * later checkpoint or startup.
+     */
     private void freeDisk(LogFiles newlySaved) {
         LogFiles saved = kept.followedBy(newlySaved);
         if (openSnapshots > 0) {
@@ -230,12 +240,12 @@ public final class Checkpointer {
         }
     }
 
-    /** Journal bytes that a restart would have to replay now. */
+    /** Returns the number of journal bytes that a restart would have to replay now. */
     public long uncoveredBytes(Journal journal) {
         return journal.bytesWritten() - coveredBytes.get();
     }
 
-    /** Asks for a checkpoint soon: it is what frees the disk of deleted and expired messages. */
+    /** Requests an early checkpoint. Only a checkpoint frees the disk space of deleted and expired messages. */
     public void want() {
         isWanted = true;
     }
@@ -244,17 +254,17 @@ public final class Checkpointer {
         return isWanted;
     }
 
-    /** Changes with each complete checkpoint. */
+    /** Returns the monotonic time at which the last checkpoint completed. */
     public long completedNanos() {
         return completedNanos;
     }
 
-    /** Time since the last checkpoint was complete. */
+    /** Returns the time elapsed since the last checkpoint completed. */
     public long ageNanos() {
         return nanoClock.getAsLong() - completedNanos;
     }
 
-    /** Why the last attempt failed; empty after a success. */
+    /** Returns the error from the last attempt to save a checkpoint, or empty if that attempt succeeded. */
     public Optional<IOException> lastFailure() {
         return Optional.ofNullable(lastFailure);
     }

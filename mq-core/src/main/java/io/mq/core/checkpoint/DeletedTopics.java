@@ -9,7 +9,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 
-/** Frees the disk of deleted topics, once a checkpoint no longer knows them. */
+/** Deletes the files of deleted topics, after a checkpoint has recorded the deletion. */
 final class DeletedTopics {
 
     private static final Logger LOG = System.getLogger(DeletedTopics.class.getName());
@@ -27,7 +27,10 @@ final class DeletedTopics {
         directory.deleteTree(directory.topic(deleted.topic()));
     }
 
-    /** Deletes the directories that a crash has left of deleted topics. Directories that the state does not know stay. */
+    /**
+     * Removes the directories of deleted topics that a crash left behind. A directory is kept unless the state records
+     * its topic's deletion.
+     */
     void deleteLeftovers(ShardState state) throws IOException {
         for (Path path : directory.topicDirectories()) {
             if (ShardDirectory.topicIdOf(path).stream().anyMatch(state::hasDeleted)) {

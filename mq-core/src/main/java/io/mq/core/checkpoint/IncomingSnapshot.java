@@ -18,21 +18,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Another node's checkpoint as it arrives, beside what this node has, and then in its place. What has arrived is kept
- * when it is cut off: replicas have the same segments, so the next attempt goes on with them, whoever sends.
+ * Receives a snapshot from another node into a staging directory, and then installs it in place of the shard's data.
+ * The files from an interrupted transfer are kept. All replicas have identical segments, so the next attempt can resume
+ * from any sender.
  *
  * <h2>Durability</h2>
- * Once {@link #accept} has returned, this node has the new state, even if it stops before or in the middle of
- * {@link #finish}, which is called at each start, too, and does what is left.
  *
- * <p>One thread at a time, which nobody interrupts.
+ * Once {@link #accept} has returned, the installation survives a crash. {@link #finish} also runs at every startup, and
+ * completes an interrupted installation.
+ *
+ * <p>Only one thread at a time may use an instance, and that thread must not be interrupted.
  */
 public final class IncomingSnapshot {
 
-    /** There is everything, checked and forced. */
+    /** The name of the marker file that shows that all pieces have been received, verified and fsynced. */
     private static final String COMPLETE = "complete";
 
-    /** What was here before has been deleted. */
+    /** The name of the marker file that shows that the shard's old segments have been deleted. */
     private static final String CLEARED = "cleared";
 
     private static final String SEGMENTS = "topics";
@@ -47,7 +49,7 @@ public final class IncomingSnapshot {
         this.pieces = pieces;
     }
 
-    /** Begins, or goes on with what has arrived already. */
+    /** Starts receiving a snapshot, reusing any segment data left by an interrupted transfer. */
     public static IncomingSnapshot begin(ShardDirectory directory, List<SnapshotPiece> pieces) throws IOException {
         IncomingSnapshot snapshot = new IncomingSnapshot(directory, List.copyOf(pieces));
         snapshot.prepare();
@@ -75,7 +77,7 @@ public final class IncomingSnapshot {
         }
     }
 
-    /** The directories of all partitions of which anything has arrived. */
+    /** Returns the partition directories under the given staging directory. */
     private static List<Path> partitions(Disk disk, Path segments) throws IOException {
         List<Path> partitions = new ArrayList<>();
         for (Path topic : disk.list(segments)) {
@@ -96,30 +98,29 @@ public final class IncomingSnapshot {
         return pieces;
     }
 
-    /** How many bytes of a piece have arrived. */
+    /** Returns the number of bytes of a piece that have been received so far. */
     public long arrived(int piece) throws IOException {
         Path file = file(pieces.get(piece));
         return disk.exists(file) ? disk.size(file) : 0;
     }
 
-    /** Adds what follows the bytes that have arrived. */
+    /** Appends received bytes to a piece. */
     public void append(int piece, ByteBuffer bytes) throws IOException {
         Path path = file(pieces.get(piece));
         disk.createDirectories(path.getParent());
         try (DiskFile file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
             file.writeFully(bytes, file.size());
-            // Or the system writes gigabytes at a time of its own choosing, and every other force on this disk waits
-            // for them.
+            // Fsync each chunk. Otherwise the kernel may flush gigabytes at once and stall every other fsync on this
+            // disk.
             file.force();
         }
     }
 
     /**
-     * Checks everything and makes it durable.
+     * Verifies and fsyncs all pieces.
      *
-     * @return the state that has arrived
-     * @throws CorruptFileException where something has not arrived as it was stored; all of that is deleted, to be fetched
-     *     again
+     * @return the state contained in the snapshot
+     * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again
      */
     StateImage check() throws IOException {
         CorruptFileException damage = null;
@@ -152,12 +153,12 @@ public final class IncomingSnapshot {
         }
     }
 
-    /** Says that what was checked is what this node is to have. */
+    /** Durably marks the verified snapshot as complete, which commits this node to installing it. */
     void accept() throws IOException {
         disk.replace(root.resolve(COMPLETE), COMPLETE.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Deletes what has arrived: it is not needed. */
+    /** Deletes the received files without installing them. */
     void discard() throws IOException {
         disk.deleteTree(root);
     }
@@ -167,8 +168,8 @@ public final class IncomingSnapshot {
     }
 
     /**
-     * Puts what was {@linkplain #accept accepted} in the place of what this node has, of which nobody may use anything
-     * meanwhile; where there is no such thing, it does nothing.
+     * Installs an {@linkplain #accept accepted} snapshot in place of the shard's segments and checkpoint. Does nothing
+     * if there is no accepted snapshot. The shard's data must not be in use during this call.
      */
     public static void finish(ShardDirectory directory, CheckpointStore store) throws IOException {
         Disk disk = directory.disk();
@@ -182,7 +183,8 @@ public final class IncomingSnapshot {
         }
         move(directory, root.resolve(SEGMENTS));
         store.replace(image(disk, root));
-        // Without it the rest is what an attempt has left that was cut off.
+        // Delete the marker first. After a crash, the remaining files then count as an interrupted transfer and are not
+        // installed again.
         disk.delete(root.resolve(COMPLETE));
         disk.forceDirectory(root);
         disk.deleteTree(root);

@@ -21,10 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A checkpoint that another node fetches, piece by piece: the state, and the segments that it had forced. While it is
- * open, nothing that belongs to it is deleted.
+ * A checkpoint that another node fetches piece by piece. It consists of the state image and the segments that the
+ * checkpoint fsynced. None of these files are deleted while the snapshot is open.
  *
- * <p>Safe for use by any thread that nobody interrupts.
+ * <p>Thread-safe. Calling threads must not be interrupted.
  */
 public final class OutgoingSnapshot implements Closeable {
 
@@ -48,8 +48,8 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     /**
-     * @param number that no other open one has
-     * @param onClose lets go what is held for it; it runs also where this fails
+     * @param number a number that is unique among the open snapshots
+     * @param onClose releases the resources held for the snapshot; it also runs if this method fails
      */
     static OutgoingSnapshot of(ShardDirectory directory, StateImage state, long number, Runnable onClose)
             throws IOException {
@@ -92,12 +92,12 @@ public final class OutgoingSnapshot implements Closeable {
         files.add(file);
     }
 
-    /** Which no other one of this process has. */
+    /** Returns a number that identifies this snapshot among those that the shard has opened since startup. */
     public long number() {
         return number;
     }
 
-    /** Of the last command whose effect is included. */
+    /** Returns the log position of the last command included in the snapshot. */
     public LogPosition position() {
         return position;
     }
@@ -107,9 +107,9 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     /**
-     * Reads as much of a piece as there is room for.
+     * Reads from a piece until the target buffer is full or the piece ends.
      *
-     * @param piece its place in the list
+     * @param piece an index into {@link #pieces()}
      */
     public void read(int piece, long offset, ByteBuffer target) throws IOException {
         long rest = pieces.get(piece).bytes() - offset;
@@ -127,7 +127,7 @@ public final class OutgoingSnapshot implements Closeable {
         }
     }
 
-    /** May be called twice. */
+    /** Releases the snapshot's files. Idempotent. */
     @Override
     public synchronized void close() throws IOException {
         if (isClosed) {

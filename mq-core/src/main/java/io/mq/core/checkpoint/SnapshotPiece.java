@@ -3,18 +3,27 @@ package io.mq.core.checkpoint;
 /**
  * One file of a snapshot.
  *
- * @param name with {@code /} between its parts
+ * @param name the file's relative path, with {@code /} as the separator
  */
 public record SnapshotPiece(String name, long bytes) {
 
-    /** The state; every other piece is a segment, by the name of its topic's directory, its partition and its own. */
+    /**
+     * The name of the piece that holds the state image. All other pieces are segments, named
+     * {@code topic-id/partition/offset.log}.
+     */
     static final String IMAGE = "image";
 
-    /** A topic's name may begin with a dot; the id behind it rules out {@code .} and {@code ..}. */
+    /**
+     * The pattern for segment paths. A topic name may start with a dot, but the mandatory id suffix rules out the
+     * directories {@code .} and {@code ..}.
+     */
     private static final String SEGMENT =
             "[A-Za-z0-9._-]{1,244}-[0-9]{1,10}/[0-9]{1,10}(\\.[0-9]{1,2})?/[0-9]{20}\\.log";
 
-    /** @throws IllegalArgumentException for a name that no snapshot has, as one that leads elsewhere */
+    /**
+     * @throws IllegalArgumentException if the name is not a valid piece name, such as a path outside the snapshot
+     *     directory
+     */
     public SnapshotPiece {
         if (!name.equals(IMAGE) && !name.matches(SEGMENT)) {
             throw new IllegalArgumentException("'%s' is no part of a snapshot".formatted(name));

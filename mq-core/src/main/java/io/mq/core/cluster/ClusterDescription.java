@@ -5,14 +5,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A cluster as one of its nodes sees it at the moment.
+ * The current state of a cluster, as seen by one of its nodes.
  *
- * @param clusterId empty where there is none, or not yet
- * @param coordinator the node that says who should lead
- * @param nodes those that are there and those that should be, by their names
- * @param shards by their names
- * @param featureLevel what all nodes keep to: nothing is written that an mq of this level cannot read
- * @param featureLevelKnown the newest level that the node knows which was asked; greater until an upgrade has ended
+ * @param clusterId empty if the node is not in a cluster or the cluster has not formed yet
+ * @param coordinator the cluster coordinator, which proposes the shard leaders
+ * @param nodes the reachable nodes and the absent members, sorted by name
+ * @param shards the shards, sorted by name
+ * @param featureLevel the feature level in effect; all data written is readable by an mq version of this level
+ * @param featureLevelKnown the newest level that the responding node supports; higher than {@code featureLevel} until
+ *     an upgrade is complete
  */
 public record ClusterDescription(
         Optional<String> clusterId,
@@ -23,15 +24,15 @@ public record ClusterDescription(
         int featureLevelKnown) {
 
     /**
-     * A node.
+     * The status of one node.
      *
-     * @param addresses without addresses where nothing but its name is known
-     * @param isPresent whether it is there, as far as the one that is asked can see
-     * @param isDraining whether it is to lead nothing, because it is about to go
-     * @param version of mq; empty where it has not answered
-     * @param usableDiskBytes that may still be written; empty where it has not answered
-     * @param delivery what it does for consumers; empty where it has not answered, or runs an older version
-     * @param problems what keeps it from its work, in sentences for the operator
+     * @param addresses the node's name and addresses; the addresses are empty if unknown
+     * @param isPresent whether the responding node can reach this node
+     * @param isDraining whether the node is kept from leading shards because it is about to be stopped
+     * @param version the node's mq version; empty if the node did not respond
+     * @param usableDiskBytes the node's free disk space; empty if the node did not respond
+     * @param delivery the node's delivery statistics; empty if the node did not respond or runs an older version
+     * @param problems descriptions of the node's current problems, for the operator
      */
     public record Node(
             NodeAddresses addresses,
@@ -46,41 +47,41 @@ public record ClusterDescription(
             return addresses.nodeId();
         }
 
-        /** Whether it is gone, or has not answered. */
+        /** Returns whether the node is absent or did not respond. */
         public boolean isSilent() {
             return usableDiskBytes.isEmpty();
         }
     }
 
     /**
-     * What a node does for consumers.
+     * A node's delivery statistics.
      *
-     * @param subscriptions open at the moment
-     * @param messagesPerSecond sent to them lately
+     * @param subscriptions the number of open subscriptions
+     * @param messagesPerSecond the recent rate of deliveries to consumers
      */
     public record Delivery(int subscriptions, long messagesPerSecond) {}
 
     /**
-     * A shard.
+     * The status of one shard.
      *
-     * @param leader the node that leads it; empty where none is known
-     * @param replicas by the names of their nodes
+     * @param leader the name of the leader's node; empty if no leader is known
+     * @param replicas the replicas, sorted by node name
      */
     public record Shard(String name, long term, Optional<String> leader, List<Replica> replicas) {}
 
     public enum Role {
         LEADER,
         FOLLOWER,
-        /** Has everything too, but does not vote, and nobody waits for it. */
+        /** A non-voting replica. It receives the whole log, but does not count towards a majority. */
         OBSERVER,
-        /** Of a node that is not there, or has not answered. */
+        /** A replica whose node is unreachable or did not respond. */
         ABSENT
     }
 
     /**
-     * A replica of a shard.
+     * The status of one replica of a shard.
      *
-     * @param lagEntries how many entries of the leader's log it is not known to have; empty where that is not known
+     * @param lagEntries the number of entries in the leader's log that the replica has not confirmed; empty if unknown
      */
     public record Replica(String nodeId, Role role, OptionalLong lagEntries) {}
 }

@@ -7,25 +7,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node's part in its cluster comes to, for metrics.
+ * A node's cluster metrics.
  *
- * @param presentNodes how many nodes are there, this one included
- * @param certificateEnd when the certificate expires by which the others know this node; empty without TLS
+ * @param presentNodes the number of reachable nodes, including this one
+ * @param certificateEnd the expiry time of the certificate that this node presents to other nodes; empty without TLS
  */
 public record ClusterFigures(int presentNodes, List<Shard> shards, Optional<Instant> certificateEnd) {
 
     /**
-     * This node's replica of a shard.
+     * The metrics of this node's replica of a shard. All counts are since this node's startup.
      *
-     * @param role {@link Role#ABSENT} where it takes no part
-     * @param elections terms that have begun since this node's start
-     * @param lagEntries by node, where this one leads: how many entries a follower is not known to have
-     * @param snapshotsReceived checkpoints taken over from other nodes since this node's start
-     * @param snapshotsFailed those that were not, and were begun
-     * @param snapshotBytesReceived of both
-     * @param snapshotBytesSent of checkpoints lent to other nodes since this node's start
-     * @param confirmedIndex up to where a majority was last seen to have applied the same as this replica
-     * @param mismatchIndex where this replica differs from another and no majority agrees with it; 0 if it does not
+     * @param role {@link Role#ABSENT} if the replica is not participating in the shard
+     * @param elections the number of Raft terms started
+     * @param lagEntries on the leader, the number of log entries that each follower has not confirmed, by node name
+     * @param snapshotsReceived the number of snapshots installed from other nodes
+     * @param snapshotsFailed the number of incoming snapshot transfers that failed
+     * @param snapshotBytesReceived the bytes received in successful and failed transfers
+     * @param snapshotBytesSent the snapshot bytes sent to other nodes
+     * @param confirmedIndex the last log index at which this replica's checksum matched a majority
+     * @param mismatchIndex the log index at which this replica differs from another without a majority on its side; 0
+     *     if there is none
      */
     public record Shard(
             String name,

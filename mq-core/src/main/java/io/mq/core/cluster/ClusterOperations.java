@@ -4,36 +4,36 @@ import io.mq.core.error.BrokerException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What an operator asks of a cluster, at whichever of its nodes. Each operation answers with the cluster as it is
- * afterwards, and fails with a {@link BrokerException} that says why it was refused.
+ * The administrative operations on a cluster, available at any node. Each returns the resulting state of the cluster,
+ * or fails with a {@link BrokerException} that explains the rejection.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public interface ClusterOperations {
 
     CompletableFuture<ClusterDescription> describe();
 
     /**
-     * Has a node lead nothing, so that it can be stopped without a gap, until it is resumed or started again. Refused
-     * where the others could not go on without it.
+     * Moves all leadership away from a node, so that it can be stopped without an outage. The node stays drained until
+     * it is resumed or restarted. Rejected if the cluster could not keep working without the node.
      */
     CompletableFuture<ClusterDescription> drain(String nodeId);
 
-    /** Takes {@link #drain} back. */
+    /** Undoes {@link #drain}, so that the node may lead shards again. */
     CompletableFuture<ClusterDescription> resume(String nodeId);
 
     /**
-     * Takes a node's replicas out of the cluster for good, whether it is there or lost. Refused where what is left would
-     * have no majority.
+     * Permanently removes a node's replicas from the cluster, whether or not the node is reachable. Rejected if the
+     * remaining nodes would have no majority.
      */
     CompletableFuture<ClusterDescription> remove(String nodeId);
 
     /**
-     * Ends the upgrade to a new version: from now on what the version before cannot read may be written. Refused where a
-     * node is not there or does not run the new version.
+     * Completes an upgrade by raising the feature level. Afterwards the cluster may write data that the previous
+     * version cannot read. Rejected if any node is absent or still runs the previous version.
      */
     CompletableFuture<ClusterDescription> upgrade();
 
-    /** Has a node lead a shard. */
+    /** Transfers the leadership of a shard to the given node. */
     CompletableFuture<ClusterDescription> transfer(String shard, String nodeId);
 }

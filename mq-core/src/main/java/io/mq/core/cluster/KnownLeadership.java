@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What is known of the leader, kept for whoever asks; at first, that nobody leads. One thread at a time updates. */
+/**
+ * Holds the latest known leader of a shard and notifies listeners of changes. Initially no leader is known. Updates
+ * must not be concurrent.
+ */
 public class KnownLeadership implements Leadership {
 
     private record State(boolean isLeading, Optional<NodeAddresses> other) {}
@@ -13,8 +16,9 @@ public class KnownLeadership implements Leadership {
     private volatile State state = new State(false, Optional.empty());
 
     /**
-     * @param other ignored where this node leads
-     * @return whether anything has changed
+     * Records the current leader, and returns whether it has changed.
+     *
+     * @param other the leader if it is another node; ignored if {@code isLeading} is true
      */
     public final boolean update(boolean isLeading, Optional<NodeAddresses> other) {
         State next = new State(isLeading, isLeading ? Optional.empty() : other);

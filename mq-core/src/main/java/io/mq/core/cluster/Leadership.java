@@ -3,14 +3,14 @@ package io.mq.core.cluster;
 import java.util.Optional;
 
 /**
- * Which node leads, as this one knows it at the moment: it may be wrong for as long as an election takes. Nothing that is
- * acknowledged rests on it; a node that wrongly thinks it leads has its commands refused by the log.
+ * This node's view of which node leads a shard. The view may be stale for the duration of an election. Acknowledged
+ * data does not depend on it, because Raft rejects the commands of a node that wrongly believes it is the leader.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public interface Leadership {
 
-    /** Of a node without others. */
+    /** The leadership of a node that is not in a cluster, and is therefore always the leader. */
     Leadership ALONE = new Leadership() {
         @Override
         public boolean isLeading() {
@@ -24,16 +24,18 @@ public interface Leadership {
 
         @Override
         public void onChange(Runnable listener) {
-            // There is none.
+            // The leadership of a single node never changes.
         }
     };
 
-    /** Whether this node leads and has applied everything that earlier leaders have committed. */
+    /** Returns whether this node is the leader and has applied all entries committed by earlier leaders. */
     boolean isLeading();
 
-    /** Another node that leads; empty while this one does, and while none is known. */
+    /** Returns the leader if it is another node. Returns empty if this node leads or no leader is known. */
     Optional<NodeAddresses> otherLeader();
 
-    /** Has something run after each change of the above, on any thread; it must be short. */
+    /**
+     * Registers a listener that runs after each leadership change. It may run on any thread and must return quickly.
+     */
     void onChange(Runnable listener);
 }

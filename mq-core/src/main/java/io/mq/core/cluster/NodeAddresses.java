@@ -1,12 +1,12 @@
 package io.mq.core.cluster;
 
 /**
- * Where a node is reached by clients and by the other nodes on their behalf.
+ * The addresses at which a node accepts client requests, including those forwarded by other nodes.
  *
- * @param nodeId the name that it was given
+ * @param nodeId the node's name
  * @param grpc {@code host:port} of its gRPC server
  * @param http {@code host:port} of its REST API
- * @param takesTls whether other nodes may connect to both with TLS and their certificates
+ * @param takesTls whether other nodes can connect to both addresses with TLS, using their node certificates
  */
 public record NodeAddresses(String nodeId, String grpc, String http, boolean takesTls) {
 

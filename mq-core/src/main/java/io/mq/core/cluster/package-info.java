@@ -1,2 +1,5 @@
-/** What the edges of a node know of the cluster that it belongs to. */
+/**
+ * The view of the cluster that the broker and its APIs use: leadership, node status, metrics and administrative
+ * operations.
+ */
 package io.mq.core.cluster;

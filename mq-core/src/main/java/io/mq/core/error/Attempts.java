@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Tries again, for some seconds, what does no harm when it is done twice. */
+/** Retries an idempotent asynchronous operation for a few seconds. */
 public final class Attempts {
 
     private static final int MAX = 10;
@@ -17,8 +17,10 @@ public final class Attempts {
     private Attempts() {}
 
     /**
-     * @param isInVain whether a failure is one after which another attempt may do better
-     * @return fails with {@link Reason#NOT_LEADER} where all were in vain
+     * Runs an operation, and retries it after retriable failures.
+     *
+     * @param isInVain tests whether a failure is retriable
+     * @return a future that fails with {@link Reason#NOT_LEADER} if the retries are exhausted
      */
     public static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain) {
         return of(
@@ -27,7 +29,7 @@ public final class Attempts {
                 last -> BrokerException.notLeading("nothing is agreed upon at the moment; ask again"));
     }
 
-    /** @param verdict makes the failure of all attempts out of the last one's */
+    /** @param verdict maps the last failure to the error that is reported when the retries are exhausted */
     public static <T> CompletableFuture<T> of(
             Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain, UnaryOperator<Throwable> verdict) {
         return next(attempt, isInVain, verdict, MAX);

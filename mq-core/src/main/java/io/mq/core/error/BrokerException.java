@@ -6,17 +6,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A call that the broker refused or could not finish. Carries a stable {@link Reason}, a sentence for people (what was
- * wrong, what was expected, what to do next), facts for programs and, where waiting helps, how long to wait.
+ * Thrown when the broker rejects a request or cannot complete it. It carries a stable {@link Reason}, machine-readable
+ * metadata, an optional retry delay, and a message that states what was wrong, what was expected and what to do next.
  *
- * <p>Immutable, and without a stack trace: it is an answer, made in large numbers when a client misbehaves.
+ * <p>Immutable. It has no stack trace unless it has a cause, because a misbehaving client can trigger these exceptions
+ * in large numbers.
  */
 public final class BrokerException extends RuntimeException {
 
-    /** About as long as a restart keeps a client waiting at the least. */
+    /** The retry delay during a shutdown: about the minimum time that a restart takes. */
     private static final Duration RESTART = Duration.ofSeconds(1);
 
-    /** About as long as it takes to elect a leader. */
+    /** The retry delay when there is no leader: about the time that an election takes. */
     private static final Duration ELECTION = Duration.ofMillis(300);
 
     private final Reason reason;
@@ -43,27 +44,27 @@ public final class BrokerException extends RuntimeException {
         return new BrokerException(reason, message, Map.of(), null, cause);
     }
 
-    /** @param advice what the client may do instead, to end the sentence */
+    /** @param advice what the client can do instead; appended to the message */
     public static BrokerException shuttingDown(String advice) {
         return of(Reason.SHUTTING_DOWN, "this node is shutting down; " + advice).retryAfter(RESTART);
     }
 
-    /** @param text why this node does not lead, or where the client may turn to */
+    /** @param text a message that explains why this node is not the leader, or where the client should retry */
     public static BrokerException notLeading(String text) {
         return of(Reason.NOT_LEADER, text).retryAfter(ELECTION);
     }
 
-    /** What ends the readers of a topic. */
+    /** Creates the error with which the subscriptions of a deleted topic are ended. */
     public static BrokerException topicDeleted(String topic) {
         return of(Reason.TOPIC_DELETED, "topic '%s' has been deleted".formatted(topic), Map.of("topic", topic));
     }
 
-    /** The same failure, with the advice to try again after {@code delay}. */
+    /** Returns a copy that advises the client to retry after {@code delay}. */
     public BrokerException retryAfter(Duration delay) {
         return new BrokerException(reason, getMessage(), metadata, Objects.requireNonNull(delay), getCause());
     }
 
-    /** The same failure of a read, with the offsets that are damaged. */
+    /** Returns a copy whose metadata is the range of corrupt offsets that a read encountered. */
     public BrokerException atOffsets(long fromInclusive, long toExclusive) {
         Map<String, String> offsets =
                 Map.of("offset", Long.toString(fromInclusive), "next_offset", Long.toString(toExclusive));
@@ -74,12 +75,12 @@ public final class BrokerException extends RuntimeException {
         return reason;
     }
 
-    /** Facts behind the message, by name; for programs. */
+    /** Returns machine-readable details of the error, by name. */
     public Map<String, String> metadata() {
         return metadata;
     }
 
-    /** How long to wait before the same call may succeed; empty where waiting does not help. */
+    /** Returns how long to wait before retrying the call, or empty if waiting does not help. */
     public Optional<Duration> retryAfter() {
         return Optional.ofNullable(retryAfter);
     }

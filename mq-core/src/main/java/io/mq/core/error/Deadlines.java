@@ -10,12 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Bounds the wait for work that may hang, such as a close, and logs where it hangs. */
+/**
+ * Puts a timeout on operations that may hang, such as closing a resource, and logs a thread dump when the timeout
+ * expires.
+ */
 public final class Deadlines {
 
     private static final Logger LOG = System.getLogger(Deadlines.class.getName());
 
-    /** Work that may use files. */
+    /** A task that may perform file I/O. */
     @FunctionalInterface
     public interface Task {
         void run() throws IOException;
@@ -24,11 +27,11 @@ public final class Deadlines {
     private Deadlines() {}
 
     /**
-     * Runs a task on a thread of its own and waits for it, even where the caller is interrupted. The task is never interrupted,
-     * because the JDK then closes the file that it is using.
+     * Runs a task on a new thread and waits for it, even if the caller is interrupted. The task is never interrupted,
+     * because the JDK would then close the file that the task is using.
      *
-     * @param activity such as "closing the broker"
-     * @throws IOException where the task throws it, or is still running after the timeout
+     * @param activity a description for the log, such as "closing the broker"
+     * @throws IOException if the task throws one, or is still running after the timeout
      */
     public static void run(String activity, Duration timeout, Task task) throws IOException {
         CompletableFuture<Boolean> isFinished = new CompletableFuture<>();
@@ -69,7 +72,10 @@ public final class Deadlines {
         return message;
     }
 
-    /** The whole stack of every thread: the one that hangs usually waits for another. */
+    /**
+     * Returns the full stack traces of all threads. All are included because a hung thread is usually waiting for
+     * another one.
+     */
     public static String threadDump() {
         StringBuilder dump = new StringBuilder();
         Thread.getAllStackTraces().entrySet().stream()

@@ -2,17 +2,24 @@ package io.mq.core.error;
 
 import java.util.concurrent.CompletionException;
 
-/** What futures fail with. */
+/** Helper methods for the exceptions of failed futures. */
 public final class Failures {
 
     private Failures() {}
 
-    /** What has failed, without what a future that depends on another one wraps it in; null for null. */
+    /**
+     * Unwraps the {@link CompletionException} that a dependent future adds. Returns any other argument, including null,
+     * unchanged.
+     */
     public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** @param what has failed, for a failure that is no refusal by itself */
+    /**
+     * Returns the {@link BrokerException} behind a failure. Any other exception is wrapped as {@link Reason#INTERNAL}.
+     *
+     * @param what the operation that failed, used as the message prefix when wrapping
+     */
     public static BrokerException refusal(Throwable failure, String what) {
         Throwable cause = cause(failure);
         return cause instanceof BrokerException refusal

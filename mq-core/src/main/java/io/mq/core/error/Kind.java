@@ -1,8 +1,8 @@
 package io.mq.core.error;
 
 /**
- * What a {@link Reason} means to a caller, in the vocabulary of gRPC's canonical codes. Each edge maps a kind to its
- * own status in one place.
+ * The category of a {@link Reason}, modeled on gRPC's canonical status codes. The gRPC and REST APIs each map a kind to
+ * their own status in one place.
  */
 public enum Kind {
     NOT_FOUND,

@@ -5,16 +5,17 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name that somebody who mistyped it will have meant. */
+/** Finds the known name that is closest to a mistyped one, for "did you mean" suggestions. */
 public final class NearestName {
 
     private NearestName() {}
 
     /**
-     * Punctuation and case do not count, and what is left out before a point counts little: {@code retention} is near
+     * Returns the known name with the smallest edit distance. Case and punctuation are ignored, and each omitted
+     * dot-separated prefix counts as one edit. For example, {@code retention} is two edits from
      * {@code mq.topic.retention}.
      *
-     * @param editsMax how many characters may have to be put in, taken out or replaced
+     * @param editsMax the maximum number of insertions, deletions and substitutions
      */
     public static Optional<String> find(String name, Collection<String> known, int editsMax) {
         return known.stream()

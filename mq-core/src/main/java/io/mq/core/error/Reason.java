@@ -1,8 +1,8 @@
 package io.mq.core.error;
 
 /**
- * Why a call failed: the stable, documented names that clients may switch on. A name is never reused and never changes
- * its meaning; {@code docs/reference/errors.md} lists them all.
+ * The stable error codes that clients may switch on. A name is never reused and never changes its meaning.
+ * {@code docs/reference/errors.md} lists them all.
  */
 public enum Reason {
     TOPIC_NOT_FOUND(Kind.NOT_FOUND),

@@ -1,6 +1,6 @@
 package io.mq.core.error;
 
-/** The node cannot start. The message is one sentence for the operator, with the next step. */
+/** Thrown when the node cannot start. The message is one sentence that gives the operator the cause and the fix. */
 public final class StartupException extends RuntimeException {
 
     private final StartupFailure failure;

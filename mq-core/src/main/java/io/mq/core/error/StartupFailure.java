@@ -1,6 +1,9 @@
 package io.mq.core.error;
 
-/** Why a node does not start. Each has an exit status of its own, so that a supervisor can tell them apart. */
+/**
+ * The reasons why a node can fail to start. Each has its own exit status, so that a process supervisor can distinguish
+ * them.
+ */
 public enum StartupFailure {
     INTERNAL(1),
     BAD_CONFIGURATION(2),

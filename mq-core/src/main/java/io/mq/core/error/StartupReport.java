@@ -1,11 +1,11 @@
 package io.mq.core.error;
 
 /**
- * Tells whoever started this process how the start went. It goes through system properties, because a launcher outside
- * the application server and the application inside it share no classes but the JDK's.
+ * Reports the outcome of startup to the launcher. It uses system properties, because the launcher runs outside the
+ * application server and shares only JDK classes with the application.
  *
- * <p>{@code io.mq.startup.failure} holds an exit status, a space and a sentence; any other {@code io.mq.startup.…} is a
- * fact about the started node, to be shown to people.
+ * <p>{@code io.mq.startup.failure} holds an exit status, a space and an error message. The other
+ * {@code io.mq.startup.*} properties describe the started node, for display to the user.
  */
 public final class StartupReport {
 
@@ -13,7 +13,7 @@ public final class StartupReport {
 
     private StartupReport() {}
 
-    /** The first failure is the cause of all others, so later ones are not reported. */
+    /** Reports a startup failure. Only the first one is kept, because later failures are its consequences. */
     public static void failed(StartupException e) {
         System.getProperties().putIfAbsent(PREFIX + "failure", e.failure().exitStatus() + " " + e.getMessage());
     }

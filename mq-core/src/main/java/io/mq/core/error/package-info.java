@@ -1,2 +1,4 @@
-/** How a call can fail: one exception type, one stable enumeration of reasons. */
+/**
+ * The exceptions and stable error codes for failed calls and failed startups, with helpers for retries and timeouts.
+ */
 package io.mq.core.error;

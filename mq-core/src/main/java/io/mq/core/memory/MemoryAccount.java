@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the bytes in use of one {@link Share}. A request larger than the limit is granted when nothing else is in use,
- * so every stored message can be read whatever the limit is.
+ * Tracks the bytes in use in one {@link Share} of the memory budget. A request larger than the limit is granted if the
+ * account is otherwise empty, so every stored message can be read regardless of the limit.
  *
- * <p>Safe for use by any thread. No method blocks, and none takes a lock while nobody waits.
+ * <p>Thread-safe and non-blocking. Acquiring and releasing bytes is lock-free unless there are waiters.
  */
 public final class MemoryAccount {
 
@@ -32,13 +32,13 @@ public final class MemoryAccount {
     /** Reservations that are not granted yet, oldest first. Guarded by {@code this}. */
     private final Set<Reservation> waiting = new LinkedHashSet<>();
 
-    /** The size of {@link #waiting}, for readers without the lock. */
+    /** The size of {@link #waiting}, readable without the lock. */
     private volatile int waitingCount;
 
-    /** Readers that have paused because half of the share is in use. Guarded by {@code this}. */
+    /** The resume callbacks of streams that paused because half of the share is in use. Guarded by {@code this}. */
     private final Set<Runnable> paused = new LinkedHashSet<>();
 
-    /** Whether there are any, for callers without the lock. */
+    /** Whether {@link #paused} has entries, readable without the lock. */
     private volatile boolean hasPaused;
 
     public MemoryAccount(Share share, long limit) {
@@ -58,22 +58,26 @@ public final class MemoryAccount {
         return used.get();
     }
 
-    /** How many reservations wait. */
+    /** Returns the number of reservations that are waiting for memory. */
     public int waiting() {
         return waitingCount;
     }
 
-    /** How many {@linkplain #refusal refusals} there have been. */
+    /** Returns the number of requests {@linkplain #refusal rejected} for lack of memory. */
     public long refusals() {
         return refusals.sum();
     }
 
-    /** Takes the bytes if they fit and nobody waits. The caller must {@link #release} them. */
+    /**
+     * Acquires the bytes if they fit and no reservation is waiting. On success, the caller must {@link #release} them.
+     */
     public boolean tryAcquire(long bytes) {
         return tryAcquire(bytes, limit);
     }
 
-    /** The same within a lower limit, which leaves the rest of the share to more urgent work. */
+    /**
+     * Like {@link #tryAcquire(long)}, but with a lower limit that leaves the rest of the share for more urgent work.
+     */
     public boolean tryAcquire(long bytes, long lowerLimit) {
         return waitingCount == 0 && take(bytes, lowerLimit);
     }
@@ -83,10 +87,11 @@ public final class MemoryAccount {
     }
 
     /**
-     * Back-pressure for streams, which learn the size of a request only by reading it: they read while less than half of
-     * the share is in use, so that what they have asked for still fits.
+     * Returns whether a stream may read its next request. A stream learns a request's size only by reading it, so
+     * reading pauses once half of the share is in use. The other half absorbs the reads already under way.
      *
-     * @param resume where the answer is no, run once by the thread that frees memory; it must only hand over to another
+     * @param resume if the result is false, runs once when memory is available again; it runs on the thread that frees
+     *     the memory, so it must only schedule work on another thread
      */
     public boolean mayRead(Runnable resume) {
         if (!isHalfFull()) {
@@ -96,12 +101,14 @@ public final class MemoryAccount {
             paused.add(resume);
             hasPaused = true;
         }
-        // Memory may have been freed before the reader was listed.
+        // Check again, because memory may have been freed before the callback was registered.
         resumePaused();
         return false;
     }
 
-    /** Counts bytes that are in memory already, even beyond the limit. The caller must {@link #release} them. */
+    /**
+     * Charges bytes that are already in memory, even if that exceeds the limit. The caller must {@link #release} them.
+     */
     public void charge(long bytes) {
         used.addAndGet(bytes);
     }
@@ -129,7 +136,10 @@ public final class MemoryAccount {
         resumed.forEach(Runnable::run);
     }
 
-    /** Takes the bytes now if they fit, and otherwise in order of arrival. The caller must close the reservation. */
+    /**
+     * Reserves bytes. The reservation is granted immediately if they fit, and otherwise waits in FIFO order. The caller
+     * must close it.
+     */
     public Reservation reserve(long bytes) {
         Reservation reservation = new Reservation(bytes);
         if (tryAcquire(bytes)) {
@@ -145,7 +155,7 @@ public final class MemoryAccount {
         return reservation;
     }
 
-    /** The error for work that did not fit and may be retried: BROKER_BUSY, with the share and its limit. */
+    /** Counts a rejection and returns a retriable {@code BROKER_BUSY} error that names the share and its limit. */
     public BrokerException refusal() {
         return refusal(Reason.BROKER_BUSY, "try again later or send less at a time")
                 .retryAfter(RETRY);
@@ -198,12 +208,14 @@ public final class MemoryAccount {
         granted.forEach(reservation -> reservation.granted.complete(null));
     }
 
-    /** Bytes of the account that are held or waited for. */
+    /** A claim on bytes of the account, which is either granted or still waiting. */
     public final class Reservation implements AutoCloseable {
 
         private final CompletableFuture<Void> granted = new CompletableFuture<>();
 
-        /** Guarded by the account's lock once the reservation is shared, as is {@link #isHeld}. */
+        /**
+         * This field and {@link #isHeld} are guarded by the account's lock once other threads can see the reservation.
+         */
         private long bytes;
 
         private boolean isHeld;
@@ -217,15 +229,20 @@ public final class MemoryAccount {
         }
 
         /**
-         * Completes when the bytes are held; never, if the reservation is closed first.
+         * Returns a future that completes when the reservation is granted. It never completes if the reservation is
+         * closed first.
          *
-         * @param executor runs what follows, because the thread that frees memory may be the journal's or an event loop
+         * @param executor runs the future's callbacks, because the thread that frees memory may be the journal thread
+         *     or an event loop
          */
         public CompletableFuture<Void> granted(Executor executor) {
             return granted.thenRunAsync(() -> {}, executor);
         }
 
-        /** Corrects an estimate once the real size is known, even beyond the limit. Does nothing unless the bytes are held. */
+        /**
+         * Replaces the estimated size with the real size, even if that exceeds the limit. Does nothing unless the
+         * reservation currently holds its bytes.
+         */
         public void resize(long newBytes) {
             long freed;
             synchronized (MemoryAccount.this) {
@@ -238,7 +255,7 @@ public final class MemoryAccount {
             release(freed);
         }
 
-        /** Releases the bytes, or stops waiting for them. May be called twice. */
+        /** Releases the bytes, or cancels the wait for them. Idempotent. */
         @Override
         public void close() {
             long freed;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The memory of one node that its clients can fill, as an account for each {@link Share}.
+ * Bounds the memory that clients can make a node use, with one account per {@link Share}.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class MemoryBudget {
 

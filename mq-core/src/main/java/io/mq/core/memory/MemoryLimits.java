@@ -8,23 +8,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The limit of each {@link Share}, derived from the heap's limit and the settings.
+ * The limit of each {@link Share}, derived from the maximum heap size and the settings.
  *
- * @param warning for the operator, where the settings do not fit the heap
+ * @param warning a message for the operator if the settings do not fit the heap
  */
 public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<String> warning) {
 
     private static final long MIB = 1 << 20;
 
-    /** What the idle server takes. */
+    /** The heap used by an idle server. */
     public static final long RESERVED_BYTES = 64 * MIB;
 
     private static final long LARGE_READS_BYTES_MIN = 16 * MIB;
 
-    /** What the shares in {@link #HEAP_PERCENT} get together even where the heap has less left. */
+    /** The minimum total size of the shares in {@link #HEAP_PERCENT}, even if less heap remains. */
     private static final long DIVIDED_BYTES_MIN = 40 * MIB;
 
-    /** How the heap is divided after the reserve, the queue state and the caches. */
+    /**
+     * Each share's percentage of the heap that remains after the reserve, the queue state, large reads and the caches.
+     */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
             Share.JOURNAL, 21,
             Share.HTTP_REQUESTS, 11,
@@ -33,24 +35,29 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
             Share.BACKGROUND, 9,
             Share.METADATA, 23);
 
-    /** Direct memory, in percent of the heap's limit. The rest is for socket buffers and Raft. */
+    /**
+     * The direct memory shares, in percent of the maximum heap size. The remainder is left for socket buffers and Raft.
+     */
     private static final Map<Share, Integer> DIRECT_PERCENT = Map.of(
             Share.GRPC_REQUESTS, 20,
             Share.GRPC_RESPONSES, 20,
             Share.GRPC_BUFFERS, 25,
             Share.FORWARDING, 15);
 
-    /** More bytes in flight add only latency, however large the heap is. */
+    /**
+     * The default cap on each in-flight share, regardless of the heap size. More bytes in flight would only add
+     * latency.
+     */
     private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
 
-    /** How often a message is in memory while it is received, stored and delivered. */
+    /** The number of copies of a message that may be in memory while it is received, stored and delivered. */
     private static final int MESSAGE_COPIES = 5;
 
     public MemoryLimits {
         bytes = Map.copyOf(bytes);
     }
 
-    /** @param heapBytes the heap's limit, as {@link Runtime#maxMemory} reports it */
+    /** @param heapBytes the maximum heap size, as reported by {@link Runtime#maxMemory} */
     public static MemoryLimits from(Configuration configuration, long heapBytes) {
         long tail = configuration.get(DeliverySettings.TAIL_BYTES_MAX);
         long queueState = configuration.get(DeliverySettings.QUEUE_STATE_BYTES_MAX);
@@ -93,7 +100,10 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         return new MemoryLimits(heapBytes, bytes, warning);
     }
 
-    /** Queues stop reading ahead at their limit, but what they hold may grow by half when messages fail. */
+    /**
+     * Adds 50% to the queue state limit. Queues stop reading ahead at the limit, but their state can still grow by half
+     * when messages fail.
+     */
     private static long withOvershoot(long queueStateBytes) {
         return queueStateBytes + queueStateBytes / 2;
     }
@@ -106,7 +116,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         return Math.min(heapBytes / 24, IN_FLIGHT_BYTES_LARGEST);
     }
 
-    /** Whether {@code mq.limits.in-flight-bytes-max} caps the share. */
+    /** Returns whether {@code mq.limits.in-flight-bytes-max} caps the share. */
     static boolean isInFlight(Share share) {
         return switch (share) {
             case JOURNAL, HTTP_REQUESTS, HTTP_RESPONSES, GRPC_REQUESTS, GRPC_RESPONSES, FORWARDING -> true;
@@ -114,7 +124,10 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         };
     }
 
-    /** The {@code -Xmx} in MiB that leaves so many bytes: the serial collector keeps up to a twelfth of the heap empty. */
+    /**
+     * Returns the {@code -Xmx} value in MiB that provides the given usable heap. The serial GC keeps up to a twelfth of
+     * the heap empty.
+     */
     public static long xmx(long heapBytes) {
         return (heapBytes + heapBytes / 11) / MIB + 1;
     }

@@ -6,21 +6,22 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A pool of threads that read stored batches. A task learns the size of a batch only while it runs. If the batch is large, the
- * task waits for room in {@link Share#LARGE_READS} and holds it until it ends, and the pool has one more thread meanwhile. So
- * large batches neither exhaust the heap nor keep the readers of small ones waiting.
+ * A thread pool for reading stored batches, with admission control for large batches. A task learns a batch's size only
+ * while it runs. For a large batch, the task waits for memory in {@link Share#LARGE_READS} and holds it until the task
+ * ends, and the pool adds a thread in the meantime. Large batches therefore neither exhaust the heap nor delay reads of
+ * small batches.
  *
- * <p>The static methods concern the calling thread's task, and do nothing outside such a pool.
+ * <p>The static methods apply to the calling thread's current task, and have no effect on threads outside such a pool.
  */
 public final class ReadPool extends ThreadPoolExecutor {
 
-    /** Above the batches that mq's producers build by default. */
+    /** A batch above this size counts as large. With default settings, mq's producers build smaller batches. */
     public static final int LARGE_BYTES = 2 << 20;
 
-    /** A batch may be in memory as it is stored, decrypted and decompressed. */
+    /** A batch may be in memory three times: in stored, decrypted and decompressed form. */
     private static final int COPIES = 3;
 
-    /** With more large reads than this at a time, small reads wait behind them. */
+    /** The maximum number of threads added for large reads. Beyond that, small reads queue behind the large ones. */
     private static final int EXTRA_THREADS_MAX = 256;
 
     private static final ThreadLocal<Task> CURRENT = new ThreadLocal<>();
@@ -28,13 +29,13 @@ public final class ReadPool extends ThreadPoolExecutor {
     private final int threads;
     private final MemoryAccount memory;
 
-    /** Tasks that hold room or wait for it. Guarded by {@code this}. */
+    /** The number of tasks that hold or wait for large-read memory. Guarded by {@code this}. */
     private int largeTasks;
 
-    /** The state of one thread's present task. */
+    /** The memory reservation of the task that a thread is currently running. */
     private final class Task {
 
-        /** Null until the task meets a large batch. */
+        /** Null until the task reads a large batch. */
         private MemoryAccount.Reservation room;
 
         private long roomBytes;
@@ -46,7 +47,7 @@ public final class ReadPool extends ThreadPoolExecutor {
                 room.granted(Runnable::run).join();
                 roomBytes = bytes;
             } else if (bytes > roomBytes) {
-                // Waiting for more while holding some could deadlock.
+                // Grow the reservation without waiting. Waiting for more memory while holding some could deadlock.
                 room.resize(bytes);
                 roomBytes = bytes;
             }
@@ -67,7 +68,10 @@ public final class ReadPool extends ThreadPoolExecutor {
         this.memory = memory;
     }
 
-    /** Waits until the task may hold a batch of this size. The caller must hold no lock, open file or large buffer. */
+    /**
+     * Blocks until the current task may load a batch of this size. The caller must not hold a lock, an open file or a
+     * large buffer.
+     */
     public static void admit(long batchBytes) {
         Task task = batchBytes > LARGE_BYTES ? CURRENT.get() : null;
         if (task != null) {
@@ -75,13 +79,16 @@ public final class ReadPool extends ThreadPoolExecutor {
         }
     }
 
-    /** Whether {@link #admit} may wait. */
+    /** Returns whether {@link #admit} could block for a batch of this size. */
     public static boolean needsAdmission(long batchBytes) {
         Task task = batchBytes > LARGE_BYTES ? CURRENT.get() : null;
         return task != null && task.room == null;
     }
 
-    /** Whether the task holds room that others may be waiting for, so that it should end soon. */
+    /**
+     * Returns whether the current task holds large-read memory. Such a task should finish soon, because other tasks may
+     * be waiting for that memory.
+     */
     public static boolean isAdmitted() {
         Task task = CURRENT.get();
         return task != null && task.room != null;
@@ -99,14 +106,18 @@ public final class ReadPool extends ThreadPoolExecutor {
         CURRENT.get().end();
     }
 
-    /** Shrinking interrupts only idle threads, which have no file open. */
+    /**
+     * Adjusts the pool size to the number of large tasks. Shrinking is safe for file I/O, because it interrupts only
+     * idle threads.
+     */
     private synchronized void resize(int change) {
         largeTasks += change;
         int size = threads + Math.min(largeTasks, EXTRA_THREADS_MAX);
         if (change > 0) {
             setMaximumPoolSize(size);
             setCorePoolSize(size);
-            // setCorePoolSize starts no thread for a task that is being queued at this moment.
+            // Start the thread explicitly, because setCorePoolSize starts none for a task that is being queued
+            // concurrently.
             prestartCoreThread();
         } else {
             setCorePoolSize(size);

@@ -2,7 +2,9 @@ package io.mq.core.memory;
 
 import java.util.Locale;
 
-/** The parts of the memory budget. Each has its own limit, so that overload of one kind does not stop the others. */
+/**
+ * The parts of the memory budget. Each share has its own limit, so that one kind of overload does not block other work.
+ */
 public enum Share {
     JOURNAL(true, "commands that wait for the disk or for other nodes"),
     HTTP_REQUESTS(true, "bodies of REST requests"),
@@ -27,17 +29,20 @@ public enum Share {
         this.content = content;
     }
 
-    /** False for direct memory, whose limit is by default as large as the heap's. */
+    /**
+     * Returns false for a share of direct memory. By default, the JVM's direct memory limit equals the maximum heap
+     * size.
+     */
     public boolean isOnHeap() {
         return isOnHeap;
     }
 
-    /** What is charged to the share, for messages. */
+    /** Returns a description of the data charged to this share, for error messages. */
     public String content() {
         return content;
     }
 
-    /** The name in metrics, reports and errors, such as {@code http-requests}. */
+    /** Returns the name used in metrics, reports and errors, such as {@code http-requests}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Judges a sample: whether all is well, and what needs a person. */
+/** Evaluates a sample and lists the problems that need an operator's attention. */
 public final class Attention {
-    /** Longer than a consumer takes to start again. */
+    /** Lag of this age is reported as information. A consumer restart normally takes less time. */
     private static final Duration LAG_NOTED = Duration.ofMinutes(1);
 
-    /** Longer than a deployment takes. */
+    /** Lag of this age is reported as a warning. A deployment normally takes less time. */
     private static final Duration LAG_WARNED = Duration.ofMinutes(5);
 
     private final Sample sample;
@@ -37,12 +37,12 @@ public final class Attention {
                 .thenComparingLong(concern -> -concern.weight()));
     }
 
-    /** The worst first. */
+    /** Returns the concerns, most severe first. */
     public List<Concern> concerns() {
         return concerns;
     }
 
-    /** {@link Severity#INFO} where all is well. */
+    /** Returns the overall severity, which is {@link Severity#INFO} if nothing is wrong. */
     public Severity severity() {
         if (!sample.self().isServing()) {
             return Severity.CRITICAL;
@@ -50,7 +50,7 @@ public final class Attention {
         return concerns.isEmpty() ? Severity.INFO : concerns.get(0).severity();
     }
 
-    /** Health in one line. */
+    /** Returns a one-line health summary. */
     public String summary() {
         long pressing = concerns.stream()
                 .filter(concern -> concern.severity() != Severity.INFO)

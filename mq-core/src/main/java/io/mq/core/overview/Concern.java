@@ -4,21 +4,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Something that needs a person.
+ * A problem that needs an operator's attention.
  *
- * @param weight orders concerns of one kind, the greatest first
- * @param text a sentence; made on demand, since few of many are shown
+ * @param weight the sort key among concerns of the same kind; higher weights come first
+ * @param text supplies the description; it is built lazily, because usually only a few concerns are displayed
  */
 public record Concern(Severity severity, Kind kind, long weight, Supplier<String> text, Subject subject) {
 
-    /** The worst comes first. */
+    /** The severity of a concern, in sort order: most severe first. */
     public enum Severity {
         CRITICAL,
         WARNING,
         INFO
     }
 
-    /** Causes come before what follows from them. */
+    /** The kind of a concern, in sort order: likely causes come before their effects. */
     public enum Kind {
         NO_LEADER,
         NODE_SILENT,
@@ -28,7 +28,7 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         LAG
     }
 
-    /** Where to mend it. */
+    /** The node, group or topic that a concern is about. */
     public record Subject(Optional<String> node, Optional<String> group, Optional<String> topic) {
         static final Subject CLUSTER = new Subject(Optional.empty(), Optional.empty(), Optional.empty());
 

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * All counters at one moment; two of these make rates.
+ * A snapshot of all counters. Rates are computed from the difference between two snapshots.
  *
- * @param traffic by node, then by the topic's id
+ * @param traffic the message counts by node name and then by topic id
  */
 record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, PartitionCounts partitions) {
 
@@ -18,12 +18,15 @@ record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, PartitionC
         }
     }
 
-    /** For each second; what has not moved is left out. */
+    /** Message rates per second. Topics and partitions without activity are omitted. */
     record Rates(Map<Integer, Traffic> topics, Map<Key, Double> consumed) {
         static final Rates NONE = new Rates(Map.of(), Map.of());
     }
 
-    /** A node or group counts only where both moments know it, or all of its past would look like a burst. */
+    /**
+     * Computes the rates since an earlier snapshot. Nodes and groups missing from either snapshot are ignored;
+     * otherwise their whole history would appear as a burst.
+     */
     Rates since(Counts before) {
         double seconds = Math.max(1, nanos - before.nanos) / 1e9;
         Rates rates = new Rates(new HashMap<>(), new HashMap<>());

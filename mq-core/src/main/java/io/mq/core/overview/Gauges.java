@@ -9,21 +9,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the {@link Sampler} reads.
+ * The source of the values that the {@link Sampler} reads.
  *
  * <h2>Durability</h2>
- * None; reading changes nothing.
+ *
+ * Not applicable: all methods are read-only.
  *
  * <h2>Threads</h2>
- * The sampler's thread alone calls, and may be kept waiting for the disk and, briefly, for other nodes.
+ *
+ * Only the sampler's thread calls these methods. They may block on disk I/O, and briefly on other nodes.
  *
  * <h2>Failure</h2>
- * What is deleted meanwhile, cannot be read or does not answer is left out.
+ *
+ * Results omit items that are deleted concurrently or cannot be read, and nodes that do not respond.
  */
 public interface Gauges {
     record TopicReading(Topic topic, long messages, long bytes, long scheduled) {}
 
-    /** @param presence as far as this node knows */
+    /** @param presence the group's members and problems, as far as this node knows them */
     record GroupReading(
             String name,
             GroupRecord.Kind kind,
@@ -31,18 +34,18 @@ public interface Gauges {
             List<PartitionReading> partitions,
             List<QueueFigures> queues) {}
 
-    /** @param consumed messages that the group has behind it */
+    /** @param consumed the group's position, computed as the partition's end offset minus the lag */
     record PartitionReading(String topic, int partition, long consumed, Lag lag) {}
 
     /**
-     * This node.
+     * The status of this node.
      *
-     * @param isServing whether it takes and delivers messages
-     * @param warnings what is no problem yet
+     * @param isServing whether the node accepts and delivers messages
+     * @param warnings conditions that may become problems
      */
     record Self(String nodeId, String version, boolean isServing, List<String> warnings) {}
 
-    /** @param reports of the other nodes that have answered, by their names */
+    /** @param reports the reports of the other nodes that responded, by node name */
     record Gathered(
             List<ClusterDescription.Node> nodes,
             List<ClusterDescription.Shard> shards,
@@ -58,7 +61,7 @@ public interface Gauges {
 
     List<GroupReading> groups(Set<String> names);
 
-    /** Messages through this node since its start, by the topic's id. */
+    /** Returns the number of messages published and delivered through this node since startup, by topic id. */
     Map<Integer, Traffic> traffic();
 
     Gathered gather();

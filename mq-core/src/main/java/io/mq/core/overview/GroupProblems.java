@@ -3,12 +3,15 @@ package io.mq.core.overview;
 import java.util.Collection;
 import java.util.List;
 
-/** What keeps a group from going on: sentences for people, each of which has {@code topic 'NAME'} in it. */
+/** Filters a group's problem messages by topic. Each such message names its topic in the form {@code topic 'NAME'}. */
 public final class GroupProblems {
 
     private GroupProblems() {}
 
-    /** Those that name one of the topics; one that names none is left out, since it may be about any. */
+    /**
+     * Returns the problems that name one of the given topics. A problem that names no topic is omitted, because it
+     * could concern any topic.
+     */
     public static List<String> about(Collection<String> topics, List<String> problems) {
         return problems.stream()
                 .filter(problem -> topics.stream().anyMatch(topic -> problem.contains("topic '" + topic + "'")))

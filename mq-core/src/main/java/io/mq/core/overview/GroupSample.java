@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A group as a {@link Sample} has it. */
+/** The statistics of one consumer group in a {@link Sample}. */
 public record GroupSample(
         String name,
         GroupRecord.Kind kind,
@@ -18,16 +18,16 @@ public record GroupSample(
         List<QueueFigures> queues) {
 
     public enum State {
-        /** It has problems. */
+        /** The group has at least one reported problem. */
         STUCK,
-        /** It has members or leases, or has got on lately. */
+        /** The group has members or leased messages, or has made progress recently. */
         ACTIVE,
-        /** It has lag, and nobody reads. */
+        /** The group has lag but no active consumers. */
         WAITING,
         IDLE
     }
 
-    /** @param before up to a minute ago */
+    /** @param before a reading from up to a minute ago, used to compute the trend */
     public record Partition(Gauges.PartitionReading now, Gauges.PartitionReading before, double consumedPerSecond) {
         public Lag.Trend trend() {
             return now.lag().trendSince(before.lag());
@@ -38,12 +38,12 @@ public record GroupSample(
         }
     }
 
-    /** The group with its figures of one topic alone. */
+    /** Returns a copy that contains only the statistics of the given topic. */
     GroupSample in(String topic) {
         return only(topic::equals, presence.problems());
     }
 
-    /** What somebody may see of it. */
+    /** Returns a copy that contains only the topics that the caller is allowed to see. */
     GroupSample restrictedTo(Predicate<String> seesTopic) {
         List<String> all = topics();
         List<String> seen = all.stream().filter(seesTopic).toList();
@@ -111,7 +111,7 @@ public record GroupSample(
         return partitions.stream().mapToDouble(Partition::consumedPerSecond).sum();
     }
 
-    /** 0 for a log group. */
+    /** Returns the number of messages in the given delivery state. Always 0 for a log group. */
     public long count(DeliveryState state) {
         long count = 0;
         for (QueueFigures queue : queues) {

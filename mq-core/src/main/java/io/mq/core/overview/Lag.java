@@ -1,18 +1,21 @@
 package io.mq.core.overview;
 
 /**
- * How far a group is behind.
+ * How far a consumer group is behind, in messages and in time.
  *
- * @param ageMillis of the oldest message that it has not committed or settled
- * @param oldestMillis when that was appended; unlike the age, it stays the same between two pages of a list
+ * @param ageMillis the age of the oldest message that the group has not committed or settled
+ * @param oldestMillis the append time of that message; unlike the age, it is a stable sort key for paging
  */
 public record Lag(long messages, long ageMillis, long oldestMillis) {
     public static final Lag NONE = new Lag(0, 0, Long.MAX_VALUE);
 
-    /** The lag of a group that keeps up swings with its commits, which come about so often. */
+    /**
+     * Lag younger than this always counts as steady. A group that keeps up commits about this often, and its lag
+     * fluctuates between commits.
+     */
     private static final long KEEPING_UP_MILLIS = 5_000;
 
-    /** A smaller change is no trend. */
+    /** The lag counts as steady if it changes by at most this fraction. */
     private static final double STEADY_SHARE = 0.02;
 
     public enum Trend {

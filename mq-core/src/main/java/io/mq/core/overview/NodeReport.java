@@ -8,17 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What only one node of a cluster knows. Nodes send it to each other, so a new field comes last.
+ * The statistics that only one node has and that it sends to the other nodes. New fields must be appended to the
+ * encoding, for compatibility between versions.
  *
- * @param traffic through it since its start, by the topic's id
- * @param groups that are at home there and have members or problems
+ * @param traffic the message counts on that node since its startup, by topic id
+ * @param groups the groups that the node coordinates and that have members or problems
  */
 public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> groups) {
 
-    /** Who is in a group, and what keeps it from going on. */
+    /** The members and current problems of a group. */
     public record Presence(List<Member> members, List<String> problems) {}
 
-    /** A consumer of several topics is there once for each. */
+    /** A group member's subscription to one topic. A consumer of several topics has one entry per topic. */
     public record Member(String consumerId, String topic) {}
 
     public byte[] encoded() {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Where all groups stood in their partitions at one moment. The sampler keeps up to five of these, which have to fit what an
- * offset is charged, so they are arrays instead of objects.
+ * A snapshot of every group's position and lag in each partition. The sampler keeps up to five snapshots. They use
+ * arrays instead of objects, so that they fit into the memory budgeted for each committed offset.
  */
 final class PartitionCounts {
     private static final int CONSUMED = 0;
@@ -22,7 +22,7 @@ final class PartitionCounts {
 
     private record GroupTopic(String group, String topic) {}
 
-    /** The fields of partition 0, then those of partition 1, and so on. */
+    /** One array per group and topic, which holds the fields of partition 0, then those of partition 1, and so on. */
     private final Map<GroupTopic, long[]> rows = new HashMap<>();
 
     PartitionCounts(List<GroupReading> groups) {
@@ -50,7 +50,10 @@ final class PartitionCounts {
         return row != null && at < row.length && row[at + CONSUMED] != NOT_READ;
     }
 
-    /** The partition of a later reading as it was, for trends: that reading itself where nothing has moved. */
+    /**
+     * Returns this snapshot's reading of the same partition as {@code later}, for computing a trend. Returns
+     * {@code later} itself if the position and lag are unchanged.
+     */
     Optional<PartitionReading> find(String group, PartitionReading later) {
         long[] row = rows.get(new GroupTopic(group, later.topic()));
         int at = later.partition() * FIELDS;
@@ -65,7 +68,10 @@ final class PartitionCounts {
         return Optional.of(new PartitionReading(later.topic(), later.partition(), row[at + CONSUMED], lag));
     }
 
-    /** Reports how many messages were consumed since then, of each partition that both moments know and that has some. */
+    /**
+     * Passes the number of messages consumed since {@code before} to the action, for each partition that is in both
+     * snapshots and has advanced.
+     */
     void forEachAdvance(PartitionCounts before, ObjLongConsumer<Counts.Key> action) {
         rows.forEach((key, row) -> {
             long[] earlier = before.rows.get(key);

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
-/** The last values of one figure for many keys. A key whose values are all zero takes no memory. Not thread-safe. */
+/**
+ * A ring buffer of the most recent values of one metric, for each of many keys. A key whose values are all zero uses no
+ * memory. Not thread-safe.
+ */
 final class Ring<K> {
     private final int length;
     private final float[] zeros;
@@ -22,7 +25,7 @@ final class Ring<K> {
         this.zeros = new float[length];
     }
 
-    /** Adds a step, and forgets the keys that are not among these. */
+    /** Appends one value for each of the given keys, and drops the history of all other keys. */
     void add(Set<K> keys, ToDoubleFunction<K> figure) {
         int slot = (int) (steps++ % length);
         series.keySet().retainAll(keys);
@@ -35,7 +38,7 @@ final class Ring<K> {
         series.values().removeIf(values -> Arrays.equals(values, zeros));
     }
 
-    /** The sum over some keys at each step, the oldest first. */
+    /** Returns the sum over the given keys for each step, oldest first. */
     List<Double> sum(Collection<K> keys) {
         double[] sums = new double[length];
         keys.stream().map(series::get).filter(Objects::nonNull).forEach(values -> {

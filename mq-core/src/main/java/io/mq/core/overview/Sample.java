@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Topics, groups and nodes at one moment.
+ * A snapshot of the statistics of all topics, groups and nodes.
  *
- * @param rates through all nodes, by the topic's id
+ * @param rates the message rates summed over all nodes, by topic id
  */
 public record Sample(
         Instant time,
@@ -25,7 +25,7 @@ public record Sample(
         List<ClusterDescription.Node> nodes,
         List<ClusterDescription.Shard> shards) {
 
-    /** The groups of a topic, summed up. */
+    /** The totals over all groups that read a topic. */
     public record Readers(int groups, long lag, long dead) {
         public static final Readers NONE = new Readers(0, 0, 0);
 
@@ -34,7 +34,7 @@ public record Sample(
         }
     }
 
-    /** What somebody may see of it. */
+    /** Returns a copy that contains only the topics, groups and cluster details that the caller is allowed to see. */
     public Sample restrictedTo(Predicate<String> seesTopic, Predicate<String> seesGroup, boolean seesCluster) {
         return new Sample(
                 time,
@@ -55,7 +55,7 @@ public record Sample(
         return rates.getOrDefault(topic.id(), Traffic.NONE);
     }
 
-    /** Those that read a topic, with their figures of it alone. */
+    /** Returns the groups that read a topic, each with only its statistics for that topic. */
     public List<GroupSample> groupsOf(String topic) {
         return groups.stream()
                 .filter(group -> group.readsAny(Set.of(topic)))
@@ -67,7 +67,7 @@ public record Sample(
         return groups.stream().filter(group -> group.name().equals(name)).findAny();
     }
 
-    /** Of some topics, by their names; one without groups is left out. */
+    /** Returns the group totals for the given topics, by topic name. Topics without groups are omitted. */
     public Map<String, Readers> readersOf(Set<String> names) {
         Map<String, Readers> readers = new HashMap<>();
         for (GroupSample group : groups) {

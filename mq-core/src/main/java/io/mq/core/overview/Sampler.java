@@ -17,21 +17,29 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /**
- * Takes a sample for each step of the {@link Timeline}, and in between only when somebody asks.
+ * Samples the broker's statistics once per {@link Timeline} step, and on demand between steps.
  *
- * <p>Safe for use by any thread; nothing here waits. All that changes is confined to the executor's one thread.
+ * <p>Thread-safe and non-blocking. All mutable state is confined to the executor's single thread.
  */
 public final class Sampler {
-    /** Rates are averages over at least so long: a little less than the 2 s at which a console asks. */
+    /**
+     * The minimum period over which rates are averaged. It is slightly shorter than the console's 2 s polling interval.
+     */
     private static final Duration BEAT = Duration.ofMillis(1500);
 
-    /** The same where other nodes have to be asked for it. */
+    /** The minimum averaging period in a cluster. It is longer because each update queries the other nodes. */
     private static final Duration CLUSTER_BEAT = Duration.ofSeconds(5);
 
-    /** A sample of so few partitions, of topics and of groups, costs no more than the request for it. */
+    /**
+     * Samples with at most this many topic and group partitions are not cached, because taking one costs no more than
+     * handling the request.
+     */
     private static final int ALWAYS_FRESH_MAX = 500;
 
-    /** A larger one serves for so long for each partition, which is several hundred times what it costs. */
+    /**
+     * How long a large sample is cached, per partition in it. This is several hundred times the cost of sampling a
+     * partition.
+     */
     private static final Duration REUSE_PER_PARTITION = Duration.ofMillis(2);
 
     private static final Duration REUSE_MAX = Duration.ofSeconds(10);
@@ -45,19 +53,22 @@ public final class Sampler {
     private Counts atBeat;
     private Counts atStep;
 
-    /** Trends compare with this, so they span one step to two. */
+    /**
+     * The counts at the step before the latest one. Trends are computed against these, so they cover between one and
+     * two steps.
+     */
     private Counts atStepBefore;
 
     private Counts.Rates rates = Counts.Rates.NONE;
 
-    /** Null before the first sample, like {@link #last}. */
+    /** The latest cluster data. Null before the first sample, as is {@link #last}. */
     private Gauges.Gathered gathered;
 
     private Taken last;
 
     private record Taken(Sample sample, Counts counts, Set<String> groupNames, long goodUntilNanos) {}
 
-    /** @param executor has one thread, which nobody interrupts */
+    /** @param executor a single-threaded executor whose thread is never interrupted */
     public Sampler(String nodeId, Gauges gauges, Executor executor, InstantSource clock, LongSupplier nanoClock) {
         this.gauges = gauges;
         this.executor = executor;
@@ -73,7 +84,7 @@ public final class Sampler {
         return timeline;
     }
 
-    /** A sample with all groups that there are now. Its figures are up to 10 s old where there are many. */
+    /** Returns a sample that includes all current groups. With many partitions, its values may be up to 10 s old. */
     public CompletableFuture<Sample> current() {
         long askedNanos = nanoClock.getAsLong();
         try {
@@ -94,7 +105,10 @@ public final class Sampler {
         return last.sample;
     }
 
-    /** To be called on the executor's thread, once in each {@link Timeline#STEP}. */
+    /**
+     * Takes a sample and adds it to the timeline. Must be called on the executor's thread, once per
+     * {@link Timeline#STEP}.
+     */
     public void step() {
         take(true);
         timeline.add(last.sample, last.counts.since(atStep));

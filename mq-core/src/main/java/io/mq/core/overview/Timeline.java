@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The last hour, in memory: 0.5 kB for each figure of a topic or group that was not zero. Safe for any thread. */
+/**
+ * Keeps the last hour of topic and group metrics in memory. Each metric of a topic or group uses 0.5 kB, unless it was
+ * zero for the whole hour. Thread-safe.
+ */
 public final class Timeline {
     public static final Duration STEP = Duration.ofSeconds(30);
     static final int STEPS = 120;
@@ -33,9 +36,9 @@ public final class Timeline {
     }
 
     /**
-     * Some figures, each with a value for each time, the oldest first.
+     * Time series for several metrics. Each metric has one value per entry in {@code times}, oldest first.
      *
-     * @param since when the node began to keep them
+     * @param since when the node started recording
      */
     public record Series(Instant since, List<Instant> times, Map<Figure, List<Double>> values) {}
 
@@ -43,7 +46,7 @@ public final class Timeline {
         this.since = since;
     }
 
-    /** @param rates over the whole step */
+    /** @param rates the average rates over the whole step */
     synchronized void add(Sample sample, Counts.Rates rates) {
         times.add(sample.time());
         if (times.size() > STEPS) {

@@ -1,6 +1,6 @@
 package io.mq.core.overview;
 
-/** Messages in and out: a count, or a rate for each second. */
+/** The messages published and delivered, either as counts or as rates per second. */
 public record Traffic(double published, double delivered) {
     public static final Traffic NONE = new Traffic(0, 0);
 
@@ -8,7 +8,10 @@ public record Traffic(double published, double delivered) {
         return new Traffic(published + other.published, delivered + other.delivered);
     }
 
-    /** A count that has gone back is that of a node that was started again. */
+    /**
+     * Returns the rates since an earlier count. A count decreases when its node restarts, and the rate is then reported
+     * as 0.
+     */
     Traffic rateSince(Traffic before, double seconds) {
         return new Traffic(
                 Math.max(0, published - before.published) / seconds,

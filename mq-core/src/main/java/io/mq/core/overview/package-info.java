@@ -1,2 +1,5 @@
-/** How topics, groups and nodes are doing: sampled from what the broker keeps anyway, with an hour of history. */
+/**
+ * Statistics on topics, groups and nodes, with one hour of history. They are sampled from values that the broker
+ * already tracks.
+ */
 package io.mq.core.overview;

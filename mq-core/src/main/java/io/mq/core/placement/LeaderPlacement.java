@@ -16,25 +16,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Spreads the leadership of shards over the nodes as evenly as their replicas allow. A leader that can stay does; one is
- * moved only where that makes the spread more even. Where everybody follows its nominations, it has none to make the
- * next time.
+ * Distributes shard leaders over the nodes as evenly as the replica placement allows. An eligible leader is moved only
+ * if that improves the balance. Once all nominations have taken effect, another run yields none.
  *
- * <p>A spread is the most even one when no chain of moves, each from a shard's leader to another of its replicas, leads
- * from a node to one that leads two shards fewer: Harvey, Ladner, Lovász, Tamir, "Semi-matchings for bipartite graphs
- * and load balancing", Journal of Algorithms 59 (2006).
+ * <p>The algorithm looks for chains of moves, each from a shard's leader to another of its replicas. The distribution
+ * is optimal when no chain leads from a node to one that leads at least two fewer shards. See Harvey, Ladner, Lovász
+ * and Tamir, "Semi-matchings for bipartite graphs and load balancing", Journal of Algorithms 59 (2006).
  */
 public final class LeaderPlacement {
 
-    /** Nodes that may lead. */
+    /** The nodes that are eligible to lead. */
     private final SortedSet<String> nodes;
 
     private final SortedMap<String, ShardReplicas> shards = new TreeMap<>();
 
-    /** By shard. */
+    /** The planned leader of each shard, by shard name. */
     private final SortedMap<String, String> leaders = new TreeMap<>();
 
-    /** By node: how many shards it leads. */
+    /** The number of shards that each node leads in the plan. */
     private final Map<String, Integer> loads = new HashMap<>();
 
     private LeaderPlacement(Collection<String> nodes, Collection<ShardReplicas> shards) {
@@ -44,12 +43,12 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Computes who should lead what; a pure function of its arguments, whatever their order.
+     * Computes the leader changes needed to balance the cluster. This is a pure function, and the order of its inputs
+     * does not matter.
      *
-     * @param present the nodes that are there
-     * @param draining those of them that are to lead nothing, because they are about to go, or have no room
-     * @return one nomination at the most for each shard, in the order of the shards' names; none for a shard that has no
-     *     replica which might lead
+     * @param present the reachable nodes
+     * @param draining the reachable nodes that must not lead, because they are about to stop or their disk is full
+     * @return at most one nomination per shard, sorted by shard name; none for a shard without an eligible replica
      */
     public static List<Nomination> nominate(
             Set<String> present, Set<String> draining, Collection<ShardReplicas> shards) {
@@ -92,14 +91,20 @@ public final class LeaderPlacement {
         loads.merge(node, 1, Integer::sum);
     }
 
-    /** Ends, because each chain of moves makes the sum of the squares of all loads smaller. */
+    /**
+     * Moves leaders until the distribution is optimal. The loop terminates because each chain of moves reduces the sum
+     * of the squared loads.
+     */
     private void evenOut() {
         while (nodes.stream().anyMatch(this::relieve)) {
-            // The next node may be relieved through one that was looked at before.
+            // After each move, check all nodes again, because the move may have opened a new chain.
         }
     }
 
-    /** Moves shards along a shortest chain from this node to one that leads two fewer. */
+    /**
+     * Finds the shortest chain of moves from the given node to one that leads at least two fewer shards, and applies
+     * it. Returns false if there is no such chain.
+     */
     private boolean relieve(String loaded) {
         Map<String, Nomination> reachedBy = new HashMap<>();
         Queue<String> reached = new ArrayDeque<>(List.of(loaded));

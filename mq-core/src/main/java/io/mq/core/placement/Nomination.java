@@ -1,8 +1,9 @@
 package io.mq.core.placement;
 
 /**
- * The wish that a node lead a shard. It makes nobody a leader: the shard's replicas vote.
+ * A proposal that a node should lead a shard. The actual leader is still decided by a Raft election.
  *
- * @param isHandover whether the present leader is there to hand it over; else the node is to stand for election
+ * @param isHandover true if the current leader is reachable and should transfer leadership; false if the node should
+ *     start an election
  */
 public record Nomination(String shard, String node, boolean isHandover) {}

@@ -5,11 +5,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A shard as a coordinator sees it.
+ * The voters and the leader of a shard, as input for leader placement.
  *
- * @param shard its name
- * @param nodes those that keep a voting replica of it
- * @param leader the node that leads it, as far as is known; empty where none does
+ * @param shard the shard's name
+ * @param nodes the nodes that have a voting replica
+ * @param leader the current leader; empty if none is known
  */
 public record ShardReplicas(String shard, SortedSet<String> nodes, Optional<String> leader) {
 

@@ -5,12 +5,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who votes in a shard, as a coordinator sees it.
+ * The voters and observers of a shard, as input for voter placement.
  *
- * @param shard its name
- * @param voters the nodes whose replicas vote
- * @param observers those whose replicas only follow
- * @param leader the node that leads it, as far as is known
+ * @param shard the shard's name
+ * @param voters the nodes that have a voting replica
+ * @param observers the nodes that have a non-voting replica
+ * @param leader the current leader; empty if none is known
  */
 public record ShardVoters(
         String shard, SortedSet<String> voters, SortedSet<String> observers, Optional<String> leader) {

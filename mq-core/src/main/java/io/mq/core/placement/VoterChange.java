@@ -3,9 +3,9 @@ package io.mq.core.placement;
 import java.util.Optional;
 
 /**
- * The wish that other replicas of a shard vote. Its leader has the replicas agree upon it, or does not.
+ * A proposal to change a shard's set of voters. It takes effect only if the shard's leader commits it through Raft.
  *
- * @param promoted an observer that is to vote
- * @param demoted a voter that is to observe
+ * @param promoted the observer that should become a voter
+ * @param demoted the voter that should become an observer
  */
 public record VoterChange(String shard, Optional<String> promoted, Optional<String> demoted) {}

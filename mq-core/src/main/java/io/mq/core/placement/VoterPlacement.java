@@ -14,13 +14,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Has so many replicas of each shard vote as there are to be, where there are enough, puts others in the place of those
- * that have been gone for long, and spreads the votes over the nodes. All other replicas observe: they have everything as
- * well, so a change of who votes moves no data. Where everybody follows its wishes, it comes to have none.
+ * Chooses the voters of each shard. It keeps the number of voters at the replication factor if there are enough nodes,
+ * replaces voters that have been absent for too long, and balances the votes over the nodes.
+ *
+ * <p>All other replicas are observers, which also hold all data, so a change of voters moves no data. If every proposal
+ * is applied, the placement converges and no more proposals are made.
  */
 public final class VoterPlacement {
 
-    /** How many more votes a node has than another one before one of them moves: one less would go to and fro. */
+    /**
+     * The minimum difference between two nodes' vote counts for a vote to be moved. With a difference of one, the vote
+     * would move back and forth forever.
+     */
     private static final int UNEVEN = 2;
 
     private final int factor;
@@ -29,7 +34,7 @@ public final class VoterPlacement {
     private final Set<String> gone;
     private final SortedMap<String, ShardVoters> shards = new TreeMap<>();
 
-    /** By node: in how many shards it votes. */
+    /** The number of shards in which each node is a voter. */
     private final Map<String, Integer> votes = new HashMap<>();
 
     private VoterPlacement(
@@ -43,13 +48,13 @@ public final class VoterPlacement {
     }
 
     /**
-     * Computes what should change; a pure function of its arguments, whatever their order.
+     * Computes the next voter changes. This is a pure function, and the order of its inputs does not matter.
      *
-     * @param factor how many replicas of a shard are to vote, from 1 on
-     * @param present the nodes that are there
-     * @param able those of them that may be given a vote
-     * @param gone those that have not been there for so long that others are to vote in their place
-     * @return one change at the most for each shard, in the order of the shards' names; none takes the vote from a leader
+     * @param factor the desired number of voters per shard; at least 1
+     * @param present the reachable nodes
+     * @param able the reachable nodes that are eligible to become voters
+     * @param gone the nodes that have been absent long enough to be replaced as voters
+     * @return at most one change per shard, sorted by shard name; a leader is never demoted
      */
     public static List<VoterChange> propose(
             int factor, Set<String> present, Set<String> able, Set<String> gone, Collection<ShardVoters> shards) {
@@ -62,7 +67,9 @@ public final class VoterPlacement {
         return changes;
     }
 
-    /** What a shard needs by itself. */
+    /**
+     * Returns the change that corrects the shard's number of voters or replaces a long-absent voter, if one is needed.
+     */
     private Optional<VoterChange> mend(ShardVoters shard) {
         Optional<String> next = leastLoaded(shard.observers(), able);
         if (shard.voters().size() < factor) {
@@ -79,14 +86,14 @@ public final class VoterPlacement {
         return nodes.stream().filter(among::contains).min(Comparator.comparing(this::load));
     }
 
-    /** Rather one that is not there, and rather one that votes in many shards. */
+    /** Chooses the voter to demote. Prefers an absent node, and then the node that votes in the most shards. */
     private Optional<String> dispensable(ShardVoters shard) {
         return movable(shard).stream()
                 .min(Comparator.comparing((String node) -> present.contains(node))
                         .thenComparing(node -> -load(node)));
     }
 
-    /** Those whose vote may be taken. */
+    /** Returns the voters that may be demoted, which is all except the leader. */
     private static SortedSet<String> movable(ShardVoters shard) {
         SortedSet<String> movable = new TreeSet<>(shard.voters());
         shard.leader().ifPresent(movable::remove);
@@ -103,7 +110,10 @@ public final class VoterPlacement {
         return votes.getOrDefault(node, 0);
     }
 
-    /** The move of one vote that makes the spread most even. Ends: each makes the sum of the squares of all loads smaller. */
+    /**
+     * Returns the single vote move that improves the balance most. Repeated calls converge, because each move reduces
+     * the sum of the squared loads.
+     */
     private Optional<VoterChange> evenOut() {
         Optional<VoterChange> best = Optional.empty();
         int bestGain = UNEVEN - 1;

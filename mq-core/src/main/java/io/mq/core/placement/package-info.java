@@ -1,2 +1,2 @@
-/** Which node should lead which shard: pure functions, for whoever coordinates the cluster. */
+/** Pure functions with which the cluster coordinator chooses the leader and the voters of each shard. */
 package io.mq.core.placement;

@@ -1,9 +1,9 @@
 package io.mq.core.seal;
 
 /**
- * A master key as the operator has given it to this node.
+ * A master key as configured on this node.
  *
- * @param line where it stands in the file or list of keys, from 1
- * @param isSpare whether it is set aside until a topic is shredded
+ * @param line the key's one-based position in the key file or key list
+ * @param isSpare whether the key is held in reserve until a topic is shredded
  */
 public record GivenKey(MasterKey key, int line, boolean isSpare) {}

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes keys for topics, and unwraps those that there are.
+ * Holds this node's master keys, and uses them to create and unwrap topic keys.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Keyring {
 
@@ -29,12 +29,12 @@ public final class Keyring {
     private final List<MasterKey> masterKeys;
     private final RandomGenerator random;
 
-    /** By the key's id. */
+    /** The cache of unwrapped topic keys, by key id. */
     private final Map<Long, Unwrapped> unwrapped = new ConcurrentHashMap<>();
 
     private record Unwrapped(int topicId, BatchCipher cipher) {}
 
-    /** @param random has to be one for cryptography */
+    /** @param random must be cryptographically secure */
     public Keyring(List<GivenKey> given, RandomGenerator random) {
         this.given = List.copyOf(given);
         this.masterKeys = given.stream().map(GivenKey::key).toList();
@@ -45,12 +45,12 @@ public final class Keyring {
         return new Keyring(secrets.keys(random), random);
     }
 
-    /** The id of the master key to begin with; empty where nothing is to be sealed. */
+    /** Returns the id of the master key to use initially, or empty if encryption is not configured. */
     public Optional<Long> masterKeyId() {
         return succession().stream().findFirst();
     }
 
-    /** The ids of the master keys in the order of their use: the first that is no spare, then the spare ones. */
+    /** Returns the master key ids in rotation order: the first non-spare key, followed by the spare keys. */
     public List<Long> succession() {
         return Stream.concat(
                         given.stream().filter(each -> !each.isSpare()).limit(1),
@@ -59,7 +59,7 @@ public final class Keyring {
                 .toList();
     }
 
-    /** The keys that may have been in use before one of the {@link #succession}. */
+    /** Returns the master keys that may have been in use before the given key of the {@link #succession}. */
     public List<GivenKey> before(long masterKeyId) {
         List<Long> fromThere =
                 succession().stream().dropWhile(id -> id != masterKeyId).toList();
@@ -68,7 +68,6 @@ public final class Keyring {
                 .toList();
     }
 
-    /** The ids of all master keys. */
     public Set<Long> masterKeyIds() {
         return masterKeys.stream().map(MasterKey::id).collect(Collectors.toUnmodifiableSet());
     }
@@ -82,7 +81,7 @@ public final class Keyring {
         return find(id).orElseThrow(() -> missing(id));
     }
 
-    /** Makes a new key, wrapped by a master key. */
+    /** Generates a new topic key and wraps it with the given master key. */
     public TopicKey create(int topicId, long masterKeyId) {
         byte[] secret = new byte[XaesGcm.KEY_BYTES];
         random.nextBytes(secret);
@@ -103,7 +102,7 @@ public final class Keyring {
     }
 
     /**
-     * What seals and opens with a key.
+     * Returns the cipher for a topic key, unwrapping the key on first use.
      *
      * @throws BrokerException {@link Reason#MASTER_KEY_MISSING}
      */
@@ -116,7 +115,7 @@ public final class Keyring {
         return new Unwrapped(key.topicId(), new XaesGcm(secret(key), random));
     }
 
-    /** The same key, wrapped by another master key. */
+    /** Returns the same topic key, rewrapped with another master key. */
     public TopicKey wrapAnew(TopicKey key, long masterKeyId) {
         MasterKey masterKey = masterKey(masterKeyId);
         byte[] wrapped = masterKey.wrap(context(key.topicId(), key.id()), secret(key));
@@ -136,7 +135,7 @@ public final class Keyring {
         }
     }
 
-    /** What a node answers that lacks a master key. */
+    /** Creates the error that is reported when this node lacks a master key. */
     public static BrokerException missing(long masterKeyId) {
         return BrokerException.of(
                 Reason.MASTER_KEY_MISSING,
@@ -144,16 +143,15 @@ public final class Keyring {
                         .formatted(name(masterKeyId)));
     }
 
-    /** Forgets the keys of a topic that is gone. */
+    /** Removes a deleted topic's keys from the cache. */
     public void forget(int topicId) {
         unwrapped.values().removeIf(key -> key.topicId == topicId);
     }
 
     /**
-     * Makes sure that what is stored can be read.
+     * Checks at startup that this node has a master key that its stored data needs.
      *
-     * @param masterKeyId of a master key that something stored needs
-     * @throws StartupException where it is not there
+     * @throws StartupException if the key is not configured
      */
     public void require(long masterKeyId) {
         if (find(masterKeyId).isPresent()) {
@@ -170,7 +168,7 @@ public final class Keyring {
                         .formatted(name(masterKeyId), given));
     }
 
-    /** How people read the id of a master key. */
+    /** Formats a master key id for display. */
     public static String name(long masterKeyId) {
         return "%016x".formatted(masterKeyId);
     }

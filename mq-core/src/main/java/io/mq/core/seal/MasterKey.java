@@ -3,18 +3,19 @@ package io.mq.core.seal;
 import java.security.GeneralSecurityException;
 
 /**
- * A key that never seals messages, but the keys that do. It need not be here: a service may have it.
+ * A key-encryption key: it wraps topic keys and never encrypts messages directly. An implementation may keep the key in
+ * an external service.
  *
- * <p>Safe for use by any thread; may wait. What it answers is remembered for as long as the node runs.
+ * <p>Implementations must be thread-safe and may block. The node caches unwrapped keys while it runs.
  */
 public interface MasterKey {
 
-    /** Tells it from others, and nothing of what it is. Not 0. */
+    /** Returns a non-zero id that identifies the key without revealing anything about it. */
     long id();
 
-    /** @param context has to be the same when the key is unwrapped */
+    /** @param context associated data; the same value must be passed to {@link #unwrap} */
     byte[] wrap(byte[] context, byte[] key);
 
-    /** @throws GeneralSecurityException where this key has not wrapped it so */
+    /** @throws GeneralSecurityException if the input was not wrapped by this key with this context */
     byte[] unwrap(byte[] context, byte[] wrapped) throws GeneralSecurityException;
 }

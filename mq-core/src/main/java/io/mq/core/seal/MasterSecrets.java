@@ -17,19 +17,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The master keys that a node is given. No text made here shows anything of them. */
+/**
+ * Parses and holds the master keys from the node's configuration. Error messages from this class never contain key
+ * material.
+ */
 public final class MasterSecrets {
 
     public static final MasterSecrets NONE = new MasterSecrets(List.of());
 
-    /** A file that is larger is another one. */
+    /** The maximum size of a key file. A larger file was probably configured by mistake. */
     private static final int FILE_BYTES_MAX = 64 << 10;
 
     private static final String SPARE = "spare ";
 
     private static final String HOW_TO = "make one with 'openssl rand -hex 32'";
 
-    /** The one for what is new comes first. */
+    /** The keys in configuration order. The first non-spare key is the primary one. */
     private final List<Secret> secrets;
 
     private record Secret(ByteBuffer bytes, int line, boolean isSpare) {}
@@ -38,7 +41,7 @@ public final class MasterSecrets {
         this.secrets = secrets;
     }
 
-    /** @throws StartupException where a key cannot be read or is none */
+    /** @throws StartupException if the keys cannot be read or a key is malformed */
     public static MasterSecrets from(Configuration configuration, Disk disk) {
         Optional<Path> file = configuration.get(EncryptionSettings.MASTER_KEY_FILE);
         String value = configuration.get(EncryptionSettings.MASTER_KEY);
@@ -66,7 +69,7 @@ public final class MasterSecrets {
         }
     }
 
-    /** @param source where the texts come from, to say what is wrong with them */
+    /** @param source the setting or file that the keys came from, for error messages */
     private static MasterSecrets parse(String source, String[] texts) {
         List<Secret> secrets = new ArrayList<>();
         for (int i = 0; i < texts.length; i++) {

@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
-/** A master key that the node has been given. */
+/** A master key whose secret comes from the node's configuration and is held in memory. */
 final class SecretMasterKey implements MasterKey {
 
     private final long id;
@@ -22,7 +22,7 @@ final class SecretMasterKey implements MasterKey {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update("mq master key".getBytes(StandardCharsets.UTF_8));
-            // 0 stands for no key.
+            // The id must not be 0, which means "no key".
             return Math.max(1, ByteBuffer.wrap(digest.digest(secret)).getLong() & Long.MAX_VALUE);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java lacks SHA-256", e);

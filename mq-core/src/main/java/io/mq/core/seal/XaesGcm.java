@@ -8,10 +8,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * XAES-256-GCM: AES-256-GCM under a key that is derived for each nonce, so that nonces of 24 bytes can be taken at random, for
- * ever and by any number of nodes, with nobody counting. Source: c2sp.org/XAES-256-GCM.
+ * Implements XAES-256-GCM, as specified at c2sp.org/XAES-256-GCM. It is AES-256-GCM with a key derived for each nonce.
+ * The 24-byte nonces are long enough for any number of nodes to choose them at random, without a counter or a usage
+ * limit.
  *
- * <p>What is sealed has the nonce before it and the tag of 16 bytes behind it.
+ * <p>The encrypted output consists of the nonce, the ciphertext and a 16-byte authentication tag.
  */
 public final class XaesGcm implements BatchCipher {
 
@@ -21,21 +22,21 @@ public final class XaesGcm implements BatchCipher {
     private static final int BLOCK_BYTES = 16;
     private static final int TAG_BYTES = 16;
 
-    /** How much of the nonce the key is derived for; the rest is GCM's. */
+    /** The number of leading nonce bytes used for key derivation. The remaining bytes are the GCM nonce. */
     private static final int DERIVED_FOR_BYTES = 12;
 
-    /** Making one costs more than sealing a small batch. */
+    /** Cipher instances are cached per thread, because creating one costs more than encrypting a small batch. */
     private static final ThreadLocal<Ciphers> CIPHERS = ThreadLocal.withInitial(Ciphers::new);
 
     private final SecretKeySpec key;
     private final RandomGenerator random;
 
-    /** What the specification calls K1: CMAC's first subkey. */
+    /** The first CMAC subkey, called K1 in the specification. */
     private final byte[] subkey;
 
     /**
-     * @param key stays the caller's
-     * @param random of nonces: has to be one for cryptography, and to be safe for use by any thread
+     * @param key the 32-byte key, which is copied
+     * @param random the source of nonces; must be cryptographically secure and thread-safe
      */
     public XaesGcm(byte[] key, RandomGenerator random) {
         if (key.length != KEY_BYTES) {
@@ -60,7 +61,7 @@ public final class XaesGcm implements BatchCipher {
         }
     }
 
-    /** A block times x in the field of CMAC. Source: NIST SP 800-38B, 6.1. */
+    /** Multiplies a block by x in GF(2^128), as CMAC subkey generation requires. See NIST SP 800-38B, section 6.1. */
     private static byte[] doubled(byte[] block) {
         byte[] result = new byte[BLOCK_BYTES];
         int carry = 0;
@@ -97,7 +98,7 @@ public final class XaesGcm implements BatchCipher {
         return new SecretKeySpec(encrypt(blocks), "AES");
     }
 
-    /** GCM for the nonce that is found in an array. */
+    /** Returns a GCM cipher initialized for the nonce that starts at {@code nonces[at]}. */
     private Cipher gcm(int mode, byte[] nonces, int at, byte[] context) throws GeneralSecurityException {
         GCMParameterSpec rest = new GCMParameterSpec(
                 TAG_BYTES * Byte.SIZE, nonces, at + DERIVED_FOR_BYTES, NONCE_BYTES - DERIVED_FOR_BYTES);

@@ -1,2 +1,2 @@
-/** What keeps a disk from telling its content: keys, and what is done with them. */
+/** Encryption at rest: master keys, topic keys and the cipher. */
 package io.mq.core.seal;
