@@ -3,7 +3,7 @@ package io.mq.core.command;
 import io.mq.core.access.AccessEntry;
 import java.nio.ByteBuffer;
 
-/** The key of an access entry: the number of its type in one byte, then its name. */
+/** Encodes the key of an access entry as a one-byte type number followed by the name. */
 final class AccessKeys {
 
     private AccessKeys() {}

@@ -4,8 +4,8 @@ import io.mq.core.message.TopicKey;
 import java.nio.ByteBuffer;
 
 /**
- * Gives a shard a key of a topic, for batches that are sealed with it; one that it has already comes to be wrapped anew.
- * Answers whether the shard had it.
+ * Adds a topic's wrapped encryption key to a shard. If the shard already has the key, the command replaces the wrapped
+ * form. Returns whether the shard already had the key.
  */
 public record AddTopicKeyCommand(TopicKey key) implements Command<Boolean> {
 

@@ -4,11 +4,10 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Tells a shard of a producer's life that has begun in the catalog, which is another shard's: batches of an earlier one
- * are refused from now on. Refused where the shard knows of a later one.
+ * Registers a producer epoch, assigned by the catalog shard, in another shard. That shard then refuses batches from
+ * earlier epochs. The command is refused if the shard already knows a later epoch.
  *
- * @param epoch of that life
- * @param topicId the topic that it is going to write to
+ * @param topicId the topic to which the producer will publish
  */
 public record AdoptProducerCommand(long producerId, int epoch, int topicId, Instant openedAt)
         implements Command<OpenProducerCommand.Opened> {

@@ -4,15 +4,16 @@ import io.mq.core.message.PartitionId;
 import java.nio.ByteBuffer;
 
 /**
- * Gives up the messages below an offset. Retention decides once and journals its decision, so that a replay, or a
- * replica with another clock, gives up the same ones. What a queue or a schedule still needs stays.
+ * Advances a log's start offset, which deletes older messages. Retention journals its decision, so that a replay or a
+ * replica with a different clock deletes the same messages. Messages that a queue group still needs, and pending
+ * scheduled messages, are kept.
  *
- * @param logStart the first offset that stays; an offset behind the present start changes nothing
+ * @param logStart the first offset to keep; ignored if it is before the current start offset
  */
 public record AdvanceLogStartCommand(PartitionId partition, long logStart)
         implements Command<AdvanceLogStartCommand.Advanced> {
 
-    /** @param logStart where the log starts now */
+    /** The result: the log's start offset after the command. */
     public record Advanced(long logStart) {}
 
     @Override

@@ -5,10 +5,10 @@ import io.mq.core.message.TopicConfig;
 import java.nio.ByteBuffer;
 
 /**
- * Changes a topic.
+ * Changes a topic's partition count or configuration.
  *
- * @param partitions the new number, at least the present one; 0 leaves it
- * @param change what it sets is set; what it leaves empty stays
+ * @param partitions the new partition count, which must not be lower than the current count; 0 for no change
+ * @param change the settings to change; settings that are empty keep their current values
  */
 public record AlterTopicCommand(int topicId, int partitions, TopicConfig change) implements Command<Topic> {
 

@@ -7,13 +7,16 @@ import java.nio.ByteBuffer;
 /**
  * Appends a batch to a partition.
  *
- * @param batch stamped with its append time; applying stamps offset and epoch into the same bytes
+ * @param batch the batch, with its append time set; applying the command writes the base offset and leader epoch into
+ *     the batch in place
  */
 public record AppendCommand(PartitionId partition, RecordBatch batch) implements Command<AppendCommand.Appended> {
 
     /**
+     * The result of an append.
+     *
      * @param baseOffset the offset of the batch's first record
-     * @param isDuplicate whether its producer had sent the batch before, and it was stored then
+     * @param isDuplicate whether the batch was a retry of a batch that is already stored
      */
     public record Appended(long baseOffset, boolean isDuplicate) {}
 

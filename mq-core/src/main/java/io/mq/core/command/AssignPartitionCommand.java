@@ -4,10 +4,11 @@ import io.mq.core.message.PartitionId;
 import java.nio.ByteBuffer;
 
 /**
- * Begins another generation of a partition in a consumer group, because another member is to read it; answers its number.
- * Commits that name an earlier one are refused from then on, whichever node they come from.
+ * Starts a new generation when a partition is assigned to another member of a consumer group. All nodes then refuse
+ * offset commits from earlier generations. Returns the new generation.
  *
- * @param after the last generation that is known of where none was kept; 0 for none
+ * @param after the last generation known to the group coordinator, or 0 if none; the new generation is higher, even if
+ *     this generation was never stored
  */
 public record AssignPartitionCommand(String group, PartitionId partition, long after) implements Command<Long> {
 

@@ -3,8 +3,8 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * Changes nothing: whoever has it applied has applied everything that was committed before, whatever else is believed
- * about who leads.
+ * A no-op command that serves as a read barrier. A node that has applied it has also applied everything committed
+ * earlier, even if the node's view of the leader is stale.
  */
 public record BarrierCommand() implements Command<Boolean> {
 

@@ -3,22 +3,22 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * A change of state. Everything that must survive is changed by a command, in the one order that the journal gives, and
- * by nothing else; applying the same commands gives the same state and the same stored bytes.
+ * A change to the durable state. The state changes only through commands, in journal order. The same commands always
+ * produce the same state and the same stored bytes.
  *
- * <p>A command carries what was decided when it was submitted (times, defaults, ids of topics), so that applying it
- * asks neither a clock nor a configuration.
+ * <p>A command carries everything that was decided at submission, such as timestamps, defaults and topic ids. Applying
+ * a command therefore reads neither the clock nor the configuration.
  *
- * @param <R> what applying it answers
+ * @param <R> the type of the command's result
  */
 public interface Command<R> {
 
-    /** The layout in which it is journaled. */
+    /** Returns the type that identifies this command's binary layout in the journal. */
     CommandType type();
 
-    /** How many bytes {@link #writeTo} puts. */
+    /** Returns the number of bytes that {@link #writeTo} writes. */
     int sizeInBytes();
 
-    /** Puts its fields in the layout of its type. */
+    /** Writes the command's fields in the layout of its {@link #type}. */
     void writeTo(ByteBuffer target);
 }

@@ -3,8 +3,8 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * The journaled form of commands: one byte with the number of their {@link CommandType}, then the fields as the command
- * itself writes them, in little-endian order.
+ * Encodes and decodes commands for the journal. The format is a one-byte {@link CommandType} number, followed by the
+ * command's fields in little-endian order.
  */
 public final class CommandCodec {
 
@@ -14,16 +14,16 @@ public final class CommandCodec {
         return 1 + command.sizeInBytes();
     }
 
-    /** @param target little-endian, with room for {@link #sizeOf} bytes */
+    /** Encodes a command. The target must be little-endian and have at least {@link #sizeOf} bytes remaining. */
     public static void encode(Command<?> command, ByteBuffer target) {
         command.writeTo(target.put(command.type().number()));
     }
 
     /**
-     * Reads the command that fills {@code source}, which the caller has checked against its checksum; an append shares
-     * its bytes, a placed one those of its header.
+     * Decodes the command that fills {@code source}. The caller must already have verified the checksum. Append
+     * commands refer to the bytes of {@code source} instead of copying them.
      *
-     * @throws IllegalArgumentException where the type is unknown: a newer version of mq wrote it
+     * @throws IllegalArgumentException if the type is unknown, which means that a newer version of mq wrote it
      */
     public static Command<?> decode(ByteBuffer source) {
         return CommandType.of(source.get()).read(source);

@@ -6,16 +6,17 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * The layouts in which commands are journaled, each by a number that is never given again. A layout never changes: a
- * command that gets another field gets another type, and the old one is still read. A new type names the
- * {@linkplain Levels level} that it comes with: until then, it is refused before it is journaled.
+ * The binary layouts of commands in the journal. Each layout has a number that is never reused.
+ *
+ * <p>A layout never changes. Adding a field to a command requires a new type, and the old type must stay readable. Each
+ * type has a minimum {@linkplain Levels feature level}, below which the journal refuses to write it.
  */
 public enum CommandType {
     APPEND(1, AppendCommand.class, AppendCommand::read),
     COMMIT_OFFSET(2, CommitOffsetCommand.class, CommitOffsetCommand::read),
-    /** Knows nothing of {@code validate_compressed}; only read. */
+    /** An old layout without {@code validate_compressed}. Still read, but no longer written. */
     CREATE_TOPIC_1(3, CreateTopicCommand.class, CreateTopicCommand::readFirst),
-    /** Knows nothing of {@code validate_compressed}; only read. */
+    /** An old layout without {@code validate_compressed}. Still read, but no longer written. */
     ALTER_TOPIC_1(4, AlterTopicCommand.class, AlterTopicCommand::readFirst),
     DELETE_TOPIC(5, DeleteTopicCommand.class, DeleteTopicCommand::read),
     DELETE_GROUP(6, DeleteGroupCommand.class, DeleteGroupCommand::read),
@@ -31,13 +32,13 @@ public enum CommandType {
     ADOPT_PRODUCER(16, AdoptProducerCommand.class, AdoptProducerCommand::read),
     BARRIER(17, BarrierCommand.class, source -> new BarrierCommand()),
     OPEN_PRODUCER_AFTER(18, OpenProducerCommand.class, OpenProducerCommand::readWithAfter),
-    /** Comes with {@link Levels#LEVELS}, and is written below it, since it raises the level. */
+    /** Introduced with {@link Levels#LEVELS}, but allowed at the first level, which could otherwise never be raised. */
     RAISE_LEVEL(19, Levels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
     PUT_ACCESS_ENTRY(20, Levels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
     DELETE_ACCESS_ENTRY(21, Levels.SECURITY, DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read),
-    /** Of an entry that the checkpoint of 0.3.0 has no room for. */
+    /** Stores an access entry that is too large for the checkpoint schema of mq 0.3.0. */
     PUT_LARGE_ACCESS_ENTRY(22, Levels.RELEASE_0_4, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
-    /** Of a sealed batch. */
+    /** Appends an encrypted batch. */
     SEALED_APPEND(30, Levels.SECURITY, AppendCommand.class, AppendCommand::read),
     ADD_TOPIC_KEY(31, Levels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),
     USE_MASTER_KEY(32, Levels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
@@ -67,7 +68,7 @@ public enum CommandType {
     private final Class<? extends Command<?>> command;
     private final Function<ByteBuffer, ? extends Command<?>> reader;
 
-    /** A type of the first level. */
+    /** Creates a type that is allowed at every feature level. */
     <C extends Command<?>> CommandType(int number, Class<C> command, Function<ByteBuffer, C> reader) {
         this(number, Levels.FIRST, command, reader);
     }
@@ -95,12 +96,12 @@ public enum CommandType {
         return types;
     }
 
-    /** What is journaled in this layout. */
+    /** Returns the class of the commands that use this layout. */
     public Class<? extends Command<?>> command() {
         return command;
     }
 
-    /** The feature level from which on it may be written. */
+    /** Returns the minimum feature level at which this type may be written. */
     public int level() {
         return level;
     }
@@ -113,7 +114,11 @@ public enum CommandType {
         return reader.apply(source);
     }
 
-    /** @throws IllegalArgumentException where the number is unknown: a newer version of mq wrote it */
+    /**
+     * Returns the type with the given number.
+     *
+     * @throws IllegalArgumentException if the number is unknown, which means that a newer version of mq wrote it
+     */
     static CommandType of(byte number) {
         if (number < 0 || number >= BY_NUMBER.length || BY_NUMBER[number] == null) {
             throw new IllegalArgumentException("command type %d is unknown to this version of mq".formatted(number));

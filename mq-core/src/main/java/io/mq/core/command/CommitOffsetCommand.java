@@ -7,18 +7,18 @@ import java.time.Instant;
 import java.util.OptionalLong;
 
 /**
- * Moves a consumer group's committed offset forward. An offset behind the committed one changes nothing.
+ * Advances a consumer group's committed offset. An offset at or before the committed offset changes nothing.
  *
  * @param offset the next offset that the group will read
- * @param metadata the committer's own note, returned with the offset
- * @param generation of the partition in the group in which the committer was sent what it commits; refused where there has
- *     been another since. Empty to commit in whichever there is.
+ * @param metadata client-defined text that is stored and returned with the offset
+ * @param generation the assignment generation in which the consumer received the messages. The commit is refused if a
+ *     later generation exists. If empty, the generation is not checked.
  */
 public record CommitOffsetCommand(
         String group, PartitionId partition, long offset, String metadata, Instant committedAt, OptionalLong generation)
         implements Command<CommitOffsetCommand.Committed> {
 
-    /** @param offset what is committed now */
+    /** The result: the group's committed offset after the command. */
     public record Committed(long offset) {}
 
     public CommitOffsetCommand {

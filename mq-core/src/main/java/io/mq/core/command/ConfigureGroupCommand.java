@@ -6,9 +6,10 @@ import io.mq.core.message.Unpacker;
 import java.util.Optional;
 
 /**
- * Gives a consumer group its settings, and a record where it has none; answers whether it has.
+ * Compares and sets a consumer group's settings, creating the group's record if necessary. Returns whether the settings
+ * were stored.
  *
- * @param expected the settings that it has: nothing changes where somebody else was quicker
+ * @param expected the expected current settings; if they were changed concurrently, the command does nothing
  */
 public record ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now)
         implements PackedCommand<Boolean> {

@@ -9,16 +9,19 @@ import io.mq.core.message.Unpacker;
 import java.util.List;
 
 /**
- * Appends copies of a queue's messages to another log of the shard and notes where they are, in one step. Answers false, and changes
- * nothing, where one of them is no longer as its submitter saw it; copies that are only kept need not all be of use.
+ * Atomically appends copies of a queue's messages to another log in the shard, and records where the copies are. Used
+ * to dead-letter messages, to edit them, and to preserve them beyond retention.
  *
- * @param batch has a record for each of the sources
+ * <p>Returns false and does nothing if any message has changed since the submitter read it. With {@link Purpose#KEEP},
+ * a single unchanged message is enough for the command to succeed.
+ *
+ * @param batch the copies, with one record per source
  */
 public record CopyMessagesCommand(
         QueueId queue, Purpose purpose, List<Source> sources, PartitionId target, RecordBatch batch)
         implements PackedCommand<Boolean> {
 
-    /** Stored by position. */
+    /** The reason for copying. Stored by ordinal, so add new constants only at the end. */
     public enum Purpose {
         BURY,
         KEEP,
@@ -26,8 +29,10 @@ public record CopyMessagesCommand(
     }
 
     /**
-     * @param content where the record was read
-     * @param bytes of the copy
+     * A message to be copied.
+     *
+     * @param content the location from which the message's record was read
+     * @param bytes the size of the copy
      */
     public record Source(long offset, Place content, int bytes) {}
 

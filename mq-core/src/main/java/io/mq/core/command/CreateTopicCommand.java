@@ -6,21 +6,21 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Creates a topic, or finds the one that has the same name, partitions and configuration.
+ * Creates a topic. If a topic with the same name, partition count and configuration exists, returns that topic.
  *
- * @param segmentBytes the broker's segment size at this moment
- * @param shards over how many shards its partitions are to be spread
+ * @param segmentBytes the broker's configured segment size at the time of submission
+ * @param shards the number of shards over which to spread the partitions
  */
 public record CreateTopicCommand(
         String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt, int shards)
         implements Command<CreateTopicCommand.Created> {
 
-    /** Creates a topic that has all its partitions in one shard. */
+    /** Creates a command for a topic whose partitions are all in one shard. */
     public CreateTopicCommand(String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt) {
         this(name, partitions, config, segmentBytes, createdAt, 1);
     }
 
-    /** @param isNew false where the topic was there already */
+    /** The result: the topic, and whether this command created it. */
     public record Created(Topic topic, boolean isNew) {}
 
     @Override

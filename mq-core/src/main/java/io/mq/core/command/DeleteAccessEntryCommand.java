@@ -3,7 +3,10 @@ package io.mq.core.command;
 import io.mq.core.access.AccessEntry;
 import java.nio.ByteBuffer;
 
-/** Forgets a user with all that belongs to them, a token or a rule; answers whether it was there. */
+/**
+ * Deletes a user, a token or an access rule. Deleting a user also deletes the user's tokens and rules. Returns whether
+ * the entry existed.
+ */
 public record DeleteAccessEntryCommand(AccessEntry.Key key) implements Command<Boolean> {
 
     @Override

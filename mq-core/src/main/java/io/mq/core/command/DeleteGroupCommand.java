@@ -2,7 +2,7 @@ package io.mq.core.command;
 
 import java.nio.ByteBuffer;
 
-/** Forgets the record and all offsets of a consumer group; answers whether there were offsets. */
+/** Deletes a consumer group's record and all its offsets. Returns whether the group had any offsets. */
 public record DeleteGroupCommand(String group) implements Command<Boolean> {
 
     @Override

@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Forgets the record of a consumer group, and none of its offsets; answers whether it was there.
+ * Deletes a consumer group's record but keeps its offsets. Does nothing if the group has settings. Returns whether the
+ * record was deleted.
  *
- * @param createdAt of the record that is meant: a later group of the same name keeps its own
+ * @param createdAt the creation time of the record to delete; protects a newer group with the same name
  */
 public record DeleteGroupRecordCommand(String group, Instant createdAt) implements Command<Boolean> {
 

@@ -3,7 +3,7 @@ package io.mq.core.command;
 import io.mq.core.message.Topic;
 import java.nio.ByteBuffer;
 
-/** Deletes a topic, its messages and all offsets committed in it; answers what was deleted. */
+/** Deletes a topic with its messages and committed offsets. Returns the deleted topic. */
 public record DeleteTopicCommand(int topicId) implements Command<Topic> {
 
     @Override

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Forgets producers that have done nothing for a while.
+ * Removes the state of idle idempotent producers. Returns the number of producers removed.
  *
- * @param idleSince those that have done something at this time or later stay
+ * @param idleSince the cutoff; a producer that was active at or after this time is kept
  */
 public record ExpireProducersCommand(List<Long> producerIds, Instant idleSince) implements Command<Integer> {
 

@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The fields that commands have in common. Texts and bytes have a length of 4 bytes before them, lists a number of 4 bytes; a
- * partition is the topic's id and its own number, 4 bytes each; a time is the milliseconds since 1970, 8 bytes.
+ * Encodes the field types that commands share. Strings and byte arrays have a 4-byte length prefix, and lists have a
+ * 4-byte count. A partition is a topic id and a partition number of 4 bytes each. A time is 8 bytes of milliseconds
+ * since the Unix epoch.
  */
 final class Fields {
 

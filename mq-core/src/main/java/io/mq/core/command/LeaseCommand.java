@@ -8,31 +8,37 @@ import io.mq.core.message.Unpacker;
 import java.util.List;
 
 /**
- * Takes messages into a queue, ends the leases and delays that have run out, and leases what is ready; answers what each want has
- * got. Without wants it only keeps the queue up with its log and the time.
+ * Leases a queue's messages to workers. The command first admits new messages from the log and ends expired leases and
+ * delays. It then leases ready messages, and returns a list of them for each {@link Want}. With an empty {@code wants}
+ * list, the command only brings the queue up to date.
  */
 public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<Want> wants)
         implements PackedCommand<List<List<LeaseCommand.Granted>>> {
 
     /**
-     * What the submitter has read of a stretch of the log, so that applying reads no disk. What the queue has seen before is ignored.
+     * The metadata of new messages in an offset range. The submitter reads it from the log, so that applying the
+     * command needs no disk access. Offsets that the queue has already admitted are ignored.
      *
-     * @param to the offset after the stretch
-     * @param arrivals those that pass the group's filter
+     * @param to the end of the range, exclusive
+     * @param arrivals the messages in the range that pass the group's filter
      */
     public record Admission(long from, long to, List<Arrival> arrivals) {
         public static final Admission NONE = new Admission(0, 0, List.of());
     }
 
     /**
-     * @param key a digest of the message's key; 0 for none
-     * @param ttlMillis 0 for none
+     * The metadata of a message that enters the queue.
+     *
+     * @param key a digest of the message's key, or 0 if it has no key
+     * @param ttlMillis the message's time to live, or 0 if it has no TTL
      */
     public record Arrival(long offset, long key, int bytes, long appendedAt, long ttlMillis) {}
 
     /**
-     * @param id random; with the offset it makes a token
-     * @param memberId random; the same for all leases of a stream
+     * The identity, holder and duration of a lease.
+     *
+     * @param id a random number that forms the lease token together with the message's offset
+     * @param memberId a random number shared by all leases of one worker stream
      */
     public record Lease(long id, long memberId, String consumerId, long millis) {
         public void pack(Packer out) {
@@ -45,19 +51,22 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
     }
 
     /**
-     * What one member can take.
+     * A group member's request for messages.
      *
-     * @param held how many messages it holds already
-     * @param isNewBatch whether nothing else is delivered with these, so that a first one of any size fits
-     * @param takesKeyRuns whether it may get several messages of one key
+     * @param held the number of messages already leased to the member
+     * @param isNewBatch whether these messages start a new delivery batch, so the first may exceed {@code bytesMax}
+     * @param takesKeyRuns whether the member may lease several messages with the same key at once
      */
     public record Want(
             Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {}
 
     /**
-     * @param content where its record is
-     * @param heldMax how many messages its member may hold while it holds this one
-     * @param isAlone whether nothing may be delivered with it
+     * A message that has been leased to a member.
+     *
+     * @param content the location of the message's record
+     * @param heldMax the maximum number of messages that the member may hold while it holds this message; reduced after
+     *     a lease expires, to isolate a message that crashes its worker
+     * @param isAlone whether the message must be delivered in a batch of its own
      */
     public record Granted(
             long offset, Place content, int bytes, long appendedAt, int attempt, int heldMax, boolean isAlone) {}

@@ -1,17 +1,17 @@
 package io.mq.core.command;
 
 /**
- * Where a command is in a journal.
+ * The position of a command in a journal.
  *
- * @param term of the leader that has given it its place; 0 in the journal of a single node
- * @param index grows from command to command, or stays where several were journaled as one
+ * @param term the Raft term in which the command was logged; 0 on a single node
+ * @param index increases with each command, except that all commands in a Raft log entry share an index
  */
 public record LogPosition(long term, long index) {
 
-    /** Before the first command. */
+    /** The position before the first command. */
     public static final LogPosition START = new LogPosition(0, 0);
 
-    /** A place in the journal of a single node. */
+    /** Returns a position in the journal of a single node, where the term is always 0. */
     public static LogPosition of(long index) {
         return new LogPosition(0, index);
     }

@@ -6,23 +6,26 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Begins another life of a producer: its epoch rises, and batches of an earlier one are refused from now on.
+ * Starts a new epoch of an idempotent producer. Batches from earlier epochs are refused afterwards.
  *
- * @param topicId the topic that it is going to write to
- * @param after the epoch of the life that this one is to follow, refused where there has been another since; empty where it
- *     follows whichever there was
+ * @param topicId the topic to which the producer will publish
+ * @param after the expected current epoch; the command is refused if the stored epoch differs. If empty, the epoch is
+ *     not checked.
  */
 public record OpenProducerCommand(long producerId, int topicId, Instant openedAt, OptionalInt after)
         implements Command<OpenProducerCommand.Opened> {
 
-    /** Follows whichever life there was. */
+    /** Creates a command that starts a new epoch regardless of the current epoch. */
     public OpenProducerCommand(long producerId, int topicId, Instant openedAt) {
         this(producerId, topicId, openedAt, OptionalInt.empty());
     }
 
     /**
-     * @param epoch what its batches are to carry
-     * @param nextSequences by partition of the topic; a partition that has nothing of this producer is not there
+     * The result of opening a producer.
+     *
+     * @param epoch the epoch that the producer must put into its batches
+     * @param nextSequences the next expected sequence number by partition, omitting partitions that the producer has
+     *     not written to
      */
     public record Opened(int epoch, Map<Integer, Integer> nextSequences) {}
 

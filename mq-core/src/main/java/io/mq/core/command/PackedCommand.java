@@ -3,7 +3,10 @@ package io.mq.core.command;
 import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
 
-/** A command whose fields are written by a {@link Packer}. Its times are milliseconds since 1970, by its submitter's clock. */
+/**
+ * A command that is encoded with a {@link Packer}. Its timestamps come from the submitting node's clock, in
+ * milliseconds since the Unix epoch.
+ */
 public interface PackedCommand<R> extends Command<R> {
     void pack(Packer out);
 

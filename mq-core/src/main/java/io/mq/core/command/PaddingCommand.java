@@ -2,7 +2,10 @@ package io.mq.core.command;
 
 import java.nio.ByteBuffer;
 
-/** Changes nothing, and takes room in a log: a file of a replicated log can be deleted only once it is full. */
+/**
+ * A no-op command that takes up log space. Used to fill the current Raft log file, because only a full file can be
+ * purged.
+ */
 public record PaddingCommand() implements Command<Boolean> {
 
     public static final int BYTES = 32 << 10;

@@ -6,20 +6,20 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * An append whose batch was forced into its segment before it was journaled, so that its bytes need not be written
- * twice: the journal has the header alone. Only a replay applies it.
+ * An append that is journaled by reference. The batch has already been fsynced into its segment, so the journal stores
+ * only the batch header, which avoids writing the data twice. This command is applied only during a replay.
  *
- * @param header the batch's first {@link RecordBatch#HEADER_BYTES}, stamped; never changed
+ * @param header the first {@link RecordBatch#HEADER_BYTES} bytes of the batch, with its offset assigned; never modified
  */
 public record PlacedAppendCommand(PartitionId partition, ByteBuffer header) implements Command<AppendCommand.Appended> {
 
-    /** The form in which an append is journaled whose batch has been stamped and is on disk. */
+    /** Converts an append to its by-reference form. The batch must have its offset assigned and be fsynced. */
     public static PlacedAppendCommand of(AppendCommand append) {
         return new PlacedAppendCommand(
                 append.partition(), append.batch().bytes().slice(0, RecordBatch.HEADER_BYTES));
     }
 
-    /** The header's bytes, ready to be read. */
+    /** Returns the header as a little-endian buffer with its own position and limit. */
     @Override
     public ByteBuffer header() {
         return header.duplicate().order(ByteOrder.LITTLE_ENDIAN);

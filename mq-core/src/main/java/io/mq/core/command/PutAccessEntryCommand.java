@@ -6,17 +6,22 @@ import io.mq.core.access.User;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Keeps a user, a token or a rule; answers whether it is new. */
+/** Creates or updates a user, a token or an access rule. Returns whether the entry is new. */
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
 
-    /** The checkpoint of 0.3.0 holds 32,000 bytes; the rest is for a user's password hash, which may come apart. */
+    /**
+     * The largest entry that is safe for mq 0.3.0, whose checkpoint allows 32,000 bytes. The margin is for a user's
+     * password hash, which a separate command may add.
+     */
     private static final int SMALL_BYTES_MAX = 31_700;
 
-    /** What has to be there under the key, or the command is refused. Stored as a byte. */
+    /**
+     * A precondition on whether the entry already exists. The command is refused if it is not met. Stored by ordinal.
+     */
     public enum Expected {
         ANYTHING,
         NOTHING,
-        /** The command's fields replace those of their names, and the others stay as they are when it is applied. */
+        /** The entry must exist. The command updates only the fields that it contains. */
         SOMETHING
     }
 
@@ -40,7 +45,10 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
         target.putInt(fields.length).put(fields);
     }
 
-    /** How much heap applying it adds to a policy. Nothing for an administrator from 'mq secure', who must always get in. */
+    /**
+     * Returns the number of heap bytes that this command would add to a policy. Returns 0 for an administrator created
+     * by {@code mq secure}, because the memory limit must never lock that user out.
+     */
     public long heapGrowth(AccessPolicy policy) {
         if (entry.key().type() == AccessEntry.Type.USER
                 && !User.of(entry).origin().isEmpty()) {

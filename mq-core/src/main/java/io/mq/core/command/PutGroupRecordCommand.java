@@ -3,7 +3,7 @@ package io.mq.core.command;
 import io.mq.core.message.GroupRecord;
 import java.nio.ByteBuffer;
 
-/** Stores the record of a consumer group, in the place of one that it had; answers whether it had none. */
+/** Creates or replaces a consumer group's record, unless the group has settings. Returns whether the record is new. */
 public record PutGroupRecordCommand(GroupRecord group) implements Command<Boolean> {
 
     @Override

@@ -7,11 +7,13 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * Tells a shard of a topic as the catalog, which is another shard's, has it: the shard comes to hold its share of the
- * partitions. One that it has under the same name and a smaller id is gone from the catalog, and goes; one with a greater
- * id is newer than what the shard is told, and stays.
+ * Copies a topic's definition from the catalog shard to another shard, which then creates its share of the partitions.
  *
- * @param hasPlacement whether the shard is told where the partitions are; else it deals them out as the catalog has
+ * <p>If the shard has another topic with the same name, the topic with the higher id wins. The lower id belongs to a
+ * topic that has since been deleted from the catalog.
+ *
+ * @param hasPlacement whether the command includes the mapping of partitions to shards; if not, the shard computes the
+ *     same default mapping as the catalog
  */
 public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Command<Topic> {
 

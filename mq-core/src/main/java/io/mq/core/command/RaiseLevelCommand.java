@@ -3,8 +3,8 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * Has a shard take the commands of a feature level, for good; answers the level that it has then. To be submitted only
- * when every node that keeps a replica knows the level.
+ * Permanently raises a shard's feature level, and returns the resulting level. Submit this command only when every node
+ * with a replica of the shard supports the level.
  */
 public record RaiseLevelCommand(int level) implements Command<Integer> {
 

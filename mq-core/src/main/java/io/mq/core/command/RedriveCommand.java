@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Steers the job that hands a queue its dead and parked messages again; answers how many it has left.
+ * Controls a redrive job, which returns dead-lettered and parked messages to their queue for another delivery. Returns
+ * the number of messages that remain to be redriven in this partition.
  *
- * @param offsets that are selected; empty for all
- * @param perSecond of the whole job, which its partitions share by how many messages each has
- * @param jobMessages how many the job has left in all partitions, with those that are selected here
+ * @param offsets the messages to select, or empty to select all
+ * @param perSecond the rate of the whole job, shared among its partitions in proportion to their message counts
+ * @param jobMessages the job's remaining messages in all partitions, including those that this command selects
  */
 public record RedriveCommand(
         QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond, int jobMessages)
         implements PackedCommand<Integer> {
 
-    /** Stored by position. */
+    /** The operation to perform on the job. Stored by ordinal, so add new constants only at the end. */
     public enum Step {
         START,
-        /** Selects more for a job that goes on in some partition. */
+        /** Adds messages to a job that is still in progress in at least one partition. */
         ADD,
         STOP,
         RESUME,

@@ -5,7 +5,10 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 
-/** Appends a batch to a side log, where it waits until it is due; answers its first offset there. */
+/**
+ * Appends a batch of scheduled messages to a side log, where they wait until they are due. Returns the batch's base
+ * offset in the side log.
+ */
 public record ScheduleCommand(PartitionId log, long dueAt, RecordBatch batch) implements PackedCommand<Long> {
 
     @Override

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Moves a consumer group to other offsets, forward or back: in all these partitions or in none.
+ * Moves a consumer group's offsets forward or backward. Either all of the given partitions are changed or none is.
  *
- * @param targets the next offset that the group will read, one for each partition
+ * @param targets for each partition, the next offset that the group will read
  */
 public record SeekCommand(String group, Instant soughtAt, List<Target> targets)
         implements Command<List<SeekCommand.Sought>> {
@@ -18,7 +18,7 @@ public record SeekCommand(String group, Instant soughtAt, List<Target> targets)
         targets = List.copyOf(targets);
     }
 
-    /** @param offset the next one to read */
+    /** A partition, and the next offset that the group will read from it. */
     public record Target(PartitionId partition, long offset) {
 
         static final int BYTES = Fields.PARTITION_BYTES + 8;
@@ -34,10 +34,10 @@ public record SeekCommand(String group, Instant soughtAt, List<Target> targets)
     }
 
     /**
-     * What a seek did, or would do, in one partition.
+     * The result of a seek, or of its dry run, in one partition.
      *
-     * @param before what was committed; empty where nothing was
-     * @param offset what is committed now
+     * @param before the previously committed offset, if any
+     * @param offset the new committed offset
      */
     public record Sought(int partition, OptionalLong before, long offset) {}
 

@@ -9,11 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Says what has become of messages of a queue; answers the new state of each, or nothing where the verdict does not apply. */
+/**
+ * Settles queue messages, for example by acknowledging or rejecting them. Returns the new state of each message, or
+ * empty for a settlement that does not apply, such as an ack with an outdated lease.
+ */
 public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<Verdict> verdicts)
         implements PackedCommand<List<Optional<DeliveryState>>> {
 
-    /** Stored by position: a new constant comes last. */
+    /** The settlement action. Stored by ordinal, so add new constants only at the end. */
     public enum Verb {
         ACK,
         RELEASE,
@@ -21,23 +24,27 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<V
         REJECT,
         RENEW,
         PARK,
-        /** The message was leased, and does not pass the filter at this attempt. */
+        /** Drops a leased message that does not pass the group's filter on this delivery attempt. */
         FILTER,
-        /** The message was leased, and its record is gone. */
+        /** Drops a leased message whose record is no longer in the log. */
         MISS,
-        /** An ack under whatever lease. */
+        /** Acknowledges a message regardless of which lease holds it. Used for offset commits. */
         COMMIT,
-        /** By hand, without a lease. */
+        /** Makes a parked or delayed message ready. An operator action that needs no lease. */
         FREE,
-        /** By hand, without a lease. */
+        /** Drops a message that is not currently leased. Needs no lease. */
         SKIP,
-        /** A skip of a message that is dead, and of no other. */
+        /** Skips a message only if it is dead-lettered. */
         DISCARD_DEAD,
-        /** A skip of a message that is parked, and of no other. */
+        /** Skips a message only if it is parked. */
         DISCARD_PARKED
     }
 
-    /** @param delay of a nack or a renewal */
+    /**
+     * The settlement of one message.
+     *
+     * @param delay the redelivery delay for a nack, or the new lease duration for a renewal
+     */
     public record Verdict(long offset, long leaseId, Verb verb, Optional<Duration> delay, String reason) {
         public Verdict(long offset, long leaseId, Verb verb) {
             this(offset, leaseId, verb, Optional.empty(), "");

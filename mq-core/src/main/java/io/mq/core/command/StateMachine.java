@@ -4,46 +4,52 @@ import io.mq.batch.RecordBatch;
 import java.util.Set;
 
 /**
- * What a journal drives: applies commands in the journal's order.
+ * The state machine to which a journal applies its commands, in journal order.
  *
  * <h2>Durability</h2>
- * A command is durable before it is applied. What applying changes is durable by that, and need not be forced. The
- * exception are appends: nobody sees what they change before {@link #reveal}, so they may be applied first, and be made
- * durable with the help of {@link #forceIntoSegments}.
+ * A command is durable before it is applied, so its effects need no fsync. Appends are the exception. Their effects
+ * stay invisible until {@link #reveal}, so they may be applied first and made durable afterwards, using
+ * {@link #forceIntoSegments}.
  *
  * <h2>Threads</h2>
- * One thread at a time calls these methods.
+ * Called by one thread at a time.
  *
  * <h2>Failure</h2>
- * A refusal ({@link io.mq.core.error.BrokerException}) is an answer like any other and just as deterministic. Any other
- * exception means that the state can no longer be trusted; the journal stops.
+ * A {@link io.mq.core.error.BrokerException} refuses a command, and is as deterministic as any other result. Any other
+ * exception means that the state can no longer be trusted, and stops the journal.
  */
 public interface StateMachine {
 
-    /** What all who share the log know: what needs a higher {@linkplain Levels level} is not journaled. Any thread may ask. */
+    /**
+     * Returns the shard's {@linkplain Levels feature level}. The journal refuses commands that need a higher level. May
+     * be called by any thread.
+     */
     default int featureLevel() {
         return Levels.NEWEST;
     }
 
-    /** Applies one command; {@code index} is one more than that of the command before. */
+    /**
+     * Applies a command and returns its result. {@code index} is the command's {@linkplain LogPosition journal index}.
+     */
     <R> R apply(long index, Command<R> command);
 
-    /** Called after the commands of an entry of a Raft log, with the checksum that the entry carries. */
+    /** Called after all commands of a Raft log entry have been applied, with the entry's checksum. */
     default void entryApplied(long index, int crc) {}
 
     /**
-     * Hands what was applied since the last call to the file system and makes it visible to readers.
+     * Writes the batches appended since the last call to their segments, without fsync, and makes them visible to
+     * readers.
      *
-     * @return false where the disk is full: all is kept in memory, and the call is to be repeated
+     * @return false if the disk is full; the batches then stay in memory, and the caller must retry later
      */
     boolean reveal();
 
     /**
-     * Forces batches that were appended and not revealed yet into their segments, where that is cheaper than to journal
-     * their bytes. Nobody sees them before they are revealed.
+     * Writes and fsyncs large pending batches directly into their segments, which is cheaper than also writing them to
+     * the journal. The batches stay invisible to readers until {@link #reveal} is called.
      *
-     * @param bytesMin what a log must have to be worth a force of its own
-     * @return the batches that are on disk, by identity: {@link PlacedAppendCommand} is enough to recover them
+     * @param bytesMin the minimum number of pending bytes in a log that justifies a separate fsync
+     * @return an identity set of the fsynced batches, each of which can be journaled as a {@link PlacedAppendCommand}
      */
     default Set<RecordBatch> forceIntoSegments(int bytesMin) {
         return Set.of();

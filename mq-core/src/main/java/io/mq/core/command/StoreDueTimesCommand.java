@@ -5,7 +5,10 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 
-/** Moves the due times of a full page of a side log from the heap into that log; answers whether they were on the heap. */
+/**
+ * Moves the due times of a full page of scheduled messages from the heap into their side log. Returns false and does
+ * nothing if those due times are no longer on the heap.
+ */
 public record StoreDueTimesCommand(PartitionId log, long page, RecordBatch batch) implements PackedCommand<Boolean> {
 
     @Override

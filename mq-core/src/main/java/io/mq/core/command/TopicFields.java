@@ -9,8 +9,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * A topic's configuration as commands have it: retention in milliseconds 8, retention bytes 8, message bytes max 4, each 0
- * for unset, and validate compressed 1, which is 0 for unset, 1 for no and 2 for yes. A {@link Lifetime} follows in the layouts that are named so.
+ * Encodes a topic's configuration in commands. The fields are the retention in milliseconds (8 bytes), the retention
+ * size (8 bytes), the maximum message size (4 bytes) and {@code validate_compressed} (1 byte: 1 for no, 2 for yes). In
+ * each field, 0 means unset. The {@code *_WITH_LIFETIME} command types append a {@link Lifetime}.
  */
 final class TopicFields {
 
@@ -52,7 +53,7 @@ final class TopicFields {
         return new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), validates);
     }
 
-    /** The first layout, which ends before {@code validate_compressed}. */
+    /** Reads the original layout, which lacks {@code validate_compressed}. */
     static TopicConfig firstConfig(ByteBuffer source) {
         long retentionMillis = source.getLong();
         long retentionBytes = source.getLong();

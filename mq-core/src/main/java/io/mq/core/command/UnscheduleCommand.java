@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ends the wait of scheduled messages. Answers false, and changes nothing, where one of them does not wait any more.
+ * Publishes or cancels scheduled messages. Returns false and does nothing if any of the messages is no longer pending.
  *
- * @param batch the same messages, which join the partition; empty where they are cancelled
- * @param pages what the submitter has found out about pages whose due times are on disk
+ * @param batch the messages to append to the partition, or empty to cancel them
+ * @param pages the updated earliest due times of the index pages that the submitter read from disk
  */
 public record UnscheduleCommand(
         PartitionId partition, List<Place> messages, Optional<RecordBatch> batch, List<NextDue> pages)
         implements PackedCommand<Boolean> {
 
-    /** None of a page's other messages is due before this time. */
+    /** The earliest due time of the messages that remain in a page of the delay index. */
     public record NextDue(PartitionId log, long page, long at) {}
 
     @Override

@@ -3,8 +3,9 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * Has all batches sealed that a shard is sent from now on, for good, with keys that this master key wraps. To be submitted only
- * when every node that keeps a replica has the master key. Answers the id of the one before, 0 for none.
+ * Permanently enables encryption in a shard, and sets the master key that wraps the topic keys. Returns the id of the
+ * previous master key, or 0 if there was none. Submit this command only when every node with a replica of the shard has
+ * the master key.
  */
 public record UseMasterKeyCommand(long masterKeyId) implements Command<Long> {
 

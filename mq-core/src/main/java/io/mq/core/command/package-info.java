@@ -1,2 +1,2 @@
-/** What may change state, and the interface of the state that it changes. */
+/** The commands that change durable state, their binary encoding, and the interface of the state machine. */
 package io.mq.core.command;

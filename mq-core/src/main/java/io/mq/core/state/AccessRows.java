@@ -8,7 +8,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** Users, tokens and rules. */
+/** The checkpoint table of users, tokens and access rules. */
 final class AccessRows extends StateTable<Key, AccessEntry> {
 
     AccessRows() {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Users, tokens and rules. Changed by the state's thread, read by any. */
+/** A shard's users, tokens and access rules. Modified only by the state machine thread; any thread may read. */
 public final class AccessState implements StatePart {
 
     public static final StateTable<Key, AccessEntry> ENTRIES = new AccessRows();
@@ -54,7 +54,10 @@ public final class AccessState implements StatePart {
         return !isThere;
     }
 
-    /** A node that is behind may bring an administrator again, whose password and roles have been changed since. */
+    /**
+     * Returns whether this entry is a bootstrap administrator that has already been created. A lagging node may submit
+     * the administrator again, which must not undo later changes to the password or roles.
+     */
     private boolean isMadeAlready(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.USER) {
             return false;
@@ -64,7 +67,7 @@ public final class AccessState implements StatePart {
                 && policy.user(entry.key().name()).map(User::origin).equals(Optional.of(origin));
     }
 
-    /** A token that came after its owner's deletion would be good for the next user of that name. */
+    /** Refuses a token whose owner does not exist. Such a token would be valid for the next user with the same name. */
     private void requireOwner(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.TOKEN) {
             return;
@@ -103,7 +106,7 @@ public final class AccessState implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // Rules stay: they are about names, which another topic may have tomorrow.
+        // Keep the access rules: they refer to topic names, and so also apply to a future topic with this name.
         delete(new Key(AccessEntry.Type.TOPIC_CREATOR, topic.name()));
     }
 }

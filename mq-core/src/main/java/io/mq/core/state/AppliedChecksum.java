@@ -12,39 +12,45 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A running checksum of the Raft log entries that a replica has applied, and of what their commands answered. Replicas
- * that agree on it at an index have applied the same up to there; once they differ, they differ for good.
+ * A running checksum of the Raft log entries that a replica has applied, and of their commands' results. Replicas with
+ * the same checksum at an index have applied the same entries with the same results. Once two checksums differ, they
+ * stay different.
  *
- * <p>It begins with the entry that raises the shard to {@link Levels#RELEASE_0_4}, or with the first entry of a shard that
- * had this level as a single node, and is part of checkpoints and snapshots. Nodes of different versions compare it, so what
- * goes into it may change only with a feature level.
+ * <p>The checksum starts at the entry that raises the shard to {@link Levels#RELEASE_0_4}, or at the first entry if the
+ * shard already had that level as a single node. It is saved in checkpoints and snapshots. Nodes of different versions
+ * compare it, so its inputs may change only with a new feature level.
  *
- * <p>Changed by the state's thread; any thread may read the {@link #samples}.
+ * <p>Modified only by the state machine thread. Any thread may call {@link #samples}.
  */
 public final class AppliedChecksum implements StatePart {
 
     private static final String NUMBER = "applied_checksum";
 
-    /** Replicas take checkpoints at different indexes, so each keeps a sample for the same ones: one in so many. */
+    /**
+     * The number of entries between samples. Replicas take checkpoints at different indexes, so they need samples at
+     * common indexes to compare.
+     */
     private static final int SAMPLE_ENTRIES = 64;
 
-    /** Replicas can be compared while they are less than 32,768 entries apart; that is 8 KiB in a message. */
+    /**
+     * With 512 samples, replicas can be compared while less than 32,768 entries apart. The samples take 8 KiB to send.
+     */
     public static final int SAMPLES_MAX = 512;
 
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final FeatureLevel level;
 
-    /** Guarded by {@code this}. Checksums by index. */
+    /** The sampled checksums, by entry index. Guarded by {@code this}. */
     private final NavigableMap<Long, Long> samples = new TreeMap<>();
 
-    /** Guarded by {@code this}. Of the last entry in the checksum; 0 before the first. */
+    /** The index of the last entry included in the checksum, or 0 if there is none. Guarded by {@code this}. */
     private long index;
 
     /** Guarded by {@code this}. */
     private long checksum;
 
-    /** Of the answers since the last entry or checkpoint. */
+    /** A hash of the command results since the last entry or checkpoint. */
     private long answers;
 
     private boolean hasChanged;
@@ -53,7 +59,9 @@ public final class AppliedChecksum implements StatePart {
         this.level = level;
     }
 
-    /** The latest checksum and some earlier ones, by index; empty before the checksum has begun. */
+    /**
+     * Returns the latest checksum and the earlier samples, by entry index. Empty if the checksum has not started yet.
+     */
     public synchronized NavigableMap<Long, Long> samples() {
         NavigableMap<Long, Long> all = new TreeMap<>(samples);
         if (index > 0) {
@@ -62,7 +70,10 @@ public final class AppliedChecksum implements StatePart {
         return all;
     }
 
-    /** Adds the offsets, counts and states in a command's answer. Hash codes of records and enums differ between JVMs. */
+    /**
+     * Mixes the offsets, counts and states in a command's result into the hash. Avoids {@code hashCode()}, which
+     * differs between JVMs for records and enums.
+     */
     void answered(Object answer) {
         if (answer instanceof Appended appended) {
             answers = mix(answers, appended.baseOffset());
@@ -95,7 +106,7 @@ public final class AppliedChecksum implements StatePart {
         answers = mix(answers, -1);
     }
 
-    /** As {@link ShardState#entryApplied}. */
+    /** Mixes an applied entry's index, its CRC and its commands' results into the checksum. */
     synchronized void entryApplied(long entryIndex, int crc) {
         if (level.level() >= Levels.RELEASE_0_4) {
             checksum = mix(mix(mix(checksum, entryIndex), crc), answers);
@@ -111,14 +122,17 @@ public final class AppliedChecksum implements StatePart {
         answers = 0;
     }
 
-    /** One-to-one in each argument, so that equal entries never make different checksums equal again. */
+    /**
+     * Mixes a value into a hash. The function is injective in each argument, so two checksums that differ still differ
+     * after the same entries are applied.
+     */
     private static long mix(long sum, long value) {
         return Long.rotateLeft((sum + value + 1) * MULTIPLIER, 29);
     }
 
     @Override
     public void addRules(Rules rules) {
-        // Every entry changes it, and no command does.
+        // The checksum is updated for every entry, and has no commands of its own.
     }
 
     @Override
@@ -134,7 +148,8 @@ public final class AppliedChecksum implements StatePart {
             level.keep(NUMBER, checksum);
         }
         hasChanged = false;
-        // What a single node replays before it forms a cluster is in no entry.
+        // Discard results from replaying a single node's journal before it formed a cluster. They belong to no Raft
+        // entry.
         answers = 0;
     }
 
@@ -147,6 +162,6 @@ public final class AppliedChecksum implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // Topics have no part in it.
+        // The checksum holds no per-topic state.
     }
 }

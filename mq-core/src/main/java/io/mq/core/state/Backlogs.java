@@ -28,9 +28,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The backlog of each queue group in each partition of the shard. One begins at its group's offset, and goes with that.
+ * The backlogs of a shard, one per queue group and partition. A backlog starts at the group's committed offset, and is
+ * deleted together with that offset.
  *
- * <p>Changed by the state's thread, read by any.
+ * <p>Modified only by the state machine thread; any thread may read.
  */
 public final class Backlogs implements StatePart, LogUser {
     public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("backlog_page");
@@ -41,7 +42,7 @@ public final class Backlogs implements StatePart, LogUser {
     private final Supplier<StateListener> listener;
     private final Map<QueueId, Backlog> byId = new ConcurrentHashMap<>();
 
-    /** The same backlogs, because retention asks for those of each log in turn. */
+    /** The backlogs indexed by partition, because retention looks them up for every log. */
     private final Map<PartitionId, Set<Backlog>> byPartition = new ConcurrentHashMap<>();
 
     private final Set<Backlog> changed = new HashSet<>();
@@ -54,7 +55,10 @@ public final class Backlogs implements StatePart, LogUser {
         this.listener = listener;
     }
 
-    /** Empty where the group has not begun in the partition. Before its first command, a backlog is made for each who asks. */
+    /**
+     * Returns a queue's backlog, or empty if the group has no offset in the partition. Until a command has been applied
+     * to the queue, each call creates a new temporary backlog.
+     */
     public Optional<Backlog> find(QueueId queue) {
         return findStored(queue)
                 .or(() -> offsets.find(queue.group(), queue.partition()).map(start -> {
@@ -66,7 +70,7 @@ public final class Backlogs implements StatePart, LogUser {
                 }));
     }
 
-    /** Empty before the backlog's first command. */
+    /** Returns a queue's backlog, or empty if no command has been applied to the queue yet. */
     public Optional<Backlog> findStored(QueueId queue) {
         return Optional.ofNullable(byId.get(queue));
     }
@@ -75,7 +79,10 @@ public final class Backlogs implements StatePart, LogUser {
         return byId.values().stream().map(Backlog::footprint).reduce(Footprint.NONE, Footprint::plus);
     }
 
-    /** Those that may have records in a log: in their partition's own, in its side log, or among their dead letters. */
+    /**
+     * Returns the backlogs that may refer to records in a log. The log may be their partition, its side log or its
+     * dead-letter partition.
+     */
     public List<Backlog> using(PartitionId log) {
         return catalog.find(log.topicId()).map(topic -> using(topic, log)).orElse(List.of());
     }
@@ -180,7 +187,10 @@ public final class Backlogs implements StatePart, LogUser {
         changed(backlog);
     }
 
-    /** The topic's own backlogs have gone with their offsets; others may have had their dead letters in it. */
+    /**
+     * Updates the backlogs whose dead letters were stored in the deleted topic. The topic's own backlogs have already
+     * been removed together with their offsets.
+     */
     @Override
     public void removeTopic(Topic topic) {
         for (int i = 0; i < topic.partitions(); i++) {

@@ -23,12 +23,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The topics. Changed by the state's thread, read by any. */
+/** The topics known to a shard. Modified only by the state machine thread; any thread may read. */
 public final class Catalog implements StatePart {
 
     public static final StateTable<Integer, Topic> TOPICS = new TopicRows();
 
-    /** Apart from their topics, whose rows older versions of mq read. */
+    /**
+     * The topics' lifetime settings. They have a separate table, so that older versions of mq can still read topic
+     * rows.
+     */
     public static final StateTable<Integer, Lifetime> LIFETIMES =
             new TopicBytesRows<>("topic_lifetime", 7, Lifetime::toBytes, Lifetime::fromBytes);
 
@@ -40,7 +43,7 @@ public final class Catalog implements StatePart {
     private final TableChanges<Integer, Lifetime> lifetimes = new TableChanges<>();
     private volatile int nextId;
 
-    /** @param parts all of the state, this one included: each has something of a topic */
+    /** @param parts all parts of the shard's state, including this catalog; each is notified when a topic changes */
     Catalog(List<StatePart> parts, Supplier<StateListener> listener) {
         this.parts = parts;
         this.listener = listener;
@@ -54,7 +57,7 @@ public final class Catalog implements StatePart {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** @throws BrokerException {@link Reason#TOPIC_NOT_FOUND} */
+    /** Returns the topic with the given id, or throws a {@link BrokerException} with {@link Reason#TOPIC_NOT_FOUND}. */
     Topic require(int id) {
         return find(id).orElseThrow(Catalog::gone);
     }
@@ -71,7 +74,10 @@ public final class Catalog implements StatePart {
                 Map.of("topic", name));
     }
 
-    /** @throws BrokerException {@link Reason#PARTITION_NOT_FOUND} */
+    /**
+     * Returns the id of a topic's partition, or throws a {@link BrokerException} with
+     * {@link Reason#PARTITION_NOT_FOUND}.
+     */
     public static PartitionId require(Topic topic, int partition) {
         if (partition < 0 || partition >= topic.partitions()) {
             throw BrokerException.of(
@@ -83,7 +89,7 @@ public final class Catalog implements StatePart {
         return topic.partition(partition);
     }
 
-    /** All topics, by name. */
+    /** Returns all topics, sorted by name. */
     public List<Topic> topics() {
         List<Topic> topics = new ArrayList<>(byName.values());
         topics.sort(Comparator.comparing(Topic::name));
@@ -98,12 +104,12 @@ public final class Catalog implements StatePart {
         return byName.values().stream().mapToInt(Topic::partitions).sum();
     }
 
-    /** Whether there never was a topic. */
+    /** Returns whether no topic has ever been created. */
     boolean isNew() {
         return nextId == StateImage.EMPTY.nextTopicId();
     }
 
-    /** Whether a topic has been deleted, and not just not been created yet. For the state's thread. */
+    /** Returns whether a topic was deleted, as opposed to not yet created. Call only on the state machine thread. */
     boolean hasDeleted(int id) {
         return id < nextId && !byId.containsKey(id);
     }
@@ -177,16 +183,18 @@ public final class Catalog implements StatePart {
         int partitions = find(topic.id()).map(Topic::partitions).orElse(0);
         Optional<Topic> namesake = find(topic.name()).filter(other -> other.id() != topic.id());
         if (namesake.isPresent() && namesake.get().id() > topic.id()) {
-            // The catalog has deleted this one and made the other since.
+            // The command is stale: the topic has since been deleted and recreated with a higher id.
             return namesake.get();
         }
         namesake.ifPresent(this::delete);
-        // The shard may have been told of more partitions by a later command that came first.
+        // Commands can arrive out of order, so never reduce the partition count.
         Topic widest = partitions > topic.partitions() ? require(topic.id()) : topic;
         return change(widest.with(widest.partitions(), topic.config()), partitions);
     }
 
-    /** @param partitionsBefore how many it had */
+    /**
+     * Stores a new or changed topic. {@code partitionsBefore} is its previous partition count, or 0 for a new topic.
+     */
     private Topic change(Topic topic, int partitionsBefore) throws IOException {
         for (StatePart part : parts) {
             part.addPartitions(topic, partitionsBefore);
@@ -206,8 +214,8 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
-        // Only the catalog's shard assigns ids. In the others, this makes hasDeleted true for the topic,
-        // so that a start may delete its directory.
+        // Only the catalog shard assigns topic ids. Other shards advance nextId here so that hasDeleted() returns true,
+        // which allows startup to delete the topic's directory.
         nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);
@@ -230,7 +238,7 @@ public final class Catalog implements StatePart {
         topicsOf(image).forEach(this::show);
     }
 
-    /** The topics of a checkpoint, each with what other tables keep of it. */
+    /** Returns a checkpoint's topics, joined with their placements and lifetimes from the other tables. */
     static List<Topic> topicsOf(StateImage image) {
         return image.rows(TOPICS).values().stream()
                 .map(topic -> topic.with(image.rows(Placements.BY_TOPIC).getOrDefault(topic.id(), topic.placement())))

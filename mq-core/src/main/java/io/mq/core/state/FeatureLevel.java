@@ -7,13 +7,16 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.message.Topic;
 import java.util.Map;
 
-/** Which commands and tables the shard may use: those that all nodes know. Changed by the state's thread, read by any. */
+/**
+ * A shard's feature level, which restricts the shard to the commands and tables that all its nodes support. Modified
+ * only by the state machine thread; any thread may read.
+ */
 public final class FeatureLevel implements StatePart {
 
-    /** Numbers that a shard has one of. A shard of the first level has none. */
+    /** The checkpoint table of named per-shard numbers, such as the feature level. Empty at the first feature level. */
     public static final StateTable<String, Long> NUMBERS = new NumberRows();
 
-    /** The name of the feature level among {@link #NUMBERS}. */
+    /** The key of the feature level in {@link #NUMBERS}. */
     public static final String LEVEL = "feature_level";
 
     private final TableChanges<String, Long> changes = new TableChanges<>();
@@ -46,12 +49,12 @@ public final class FeatureLevel implements StatePart {
         }
     }
 
-    /** Has the next checkpoint keep another of the shard's numbers. */
+    /** Records a named number, to be saved in {@link #NUMBERS} by the next checkpoint. */
     void keep(String name, long number) {
         changes.put(name, number);
     }
 
-    /** Begins with the newest level, where nothing is stored and no other node has to know it. */
+    /** Sets the newest level. Use this only for an empty shard that is not shared with other nodes. */
     void beginWithNewest() {
         var unused = raise(new RaiseLevelCommand(Levels.NEWEST));
     }
@@ -75,6 +78,6 @@ public final class FeatureLevel implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // Topics have no part in it.
+        // The feature level holds no per-topic state.
     }
 }

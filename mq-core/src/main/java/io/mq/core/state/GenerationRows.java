@@ -6,7 +6,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** The latest generation of partitions in groups. */
+/** The checkpoint table of the latest assignment generation for each group and partition. */
 final class GenerationRows extends StateTable<GroupOffset.Key, Long> {
 
     GenerationRows() {

@@ -6,14 +6,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How often a partition was assigned in a group, or taken from its reader by a seek. Who commits in an earlier generation
- * than the latest has lost the partition, though the node that it commits through may not know it.
+ * The assignment generation for each consumer group and partition. The generation increases whenever the partition is
+ * assigned or the group seeks. A commit from an earlier generation is refused, which fences the previous owner even if
+ * that consumer's node is unaware of the change.
  *
- * <p>Changed by the state's thread, read by any.
+ * <p>Modified only by the state machine thread; any thread may read.
  */
 public final class Generations {
 
-    /** There is none for a partition that was only assigned by versions of mq that kept this in memory. */
+    /**
+     * The checkpoint table of generations. It has no rows for assignments by older versions of mq, which kept
+     * generations only in memory.
+     */
     public static final StateTable<GroupOffset.Key, Long> LATEST = new GenerationRows();
 
     private final Map<GroupOffset.Key, Long> latest = new ConcurrentHashMap<>();
@@ -21,12 +25,12 @@ public final class Generations {
 
     Generations() {}
 
-    /** The latest one; 0 for none. */
+    /** Returns the latest generation, or 0 if there is none. */
     long latest(GroupOffset.Key key) {
         return latest.getOrDefault(key, 0L);
     }
 
-    /** Begins the next one, which is greater than {@code after}. */
+    /** Starts and returns a new generation, greater than both the latest generation and {@code after}. */
     long next(GroupOffset.Key key, long after) {
         long next = Math.max(after, latest(key)) + 1;
         latest.put(key, next);
@@ -34,21 +38,21 @@ public final class Generations {
         return next;
     }
 
-    /** Puts an end to the present one, if there is one. */
+    /** Fences the current owner by incrementing the generation. Does nothing if there is no generation yet. */
     void end(GroupOffset.Key key) {
         if (latest.containsKey(key)) {
             next(key, 0);
         }
     }
 
-    /** @throws BrokerException {@link Reason#COMMIT_FENCED} where there has been another since */
+    /** Throws a {@link BrokerException} with {@link Reason#COMMIT_FENCED} if a later generation exists. */
     void requireLatest(GroupOffset.Key key, long generation) {
         if (generation < latest(key)) {
             throw outdated(key, generation);
         }
     }
 
-    /** What a consumer is told that commits in a generation which has ended. */
+    /** Creates the error for a commit from an outdated generation. */
     public static BrokerException outdated(GroupOffset.Key key, long generation) {
         return BrokerException.of(
                 Reason.COMMIT_FENCED,

@@ -4,17 +4,17 @@ import io.mq.core.message.PartitionId;
 import java.time.Instant;
 
 /**
- * How far a consumer group has come in one partition.
+ * A consumer group's committed offset in one partition.
  *
  * @param offset the next offset that the group will read
- * @param metadata the committer's own note
- * @param committedAt {@link #NEVER} where the group was only told to begin there
+ * @param metadata client-defined text that was committed with the offset
+ * @param committedAt the time of the commit, or {@link #NEVER} if the offset is only the group's starting position
  */
 public record GroupOffset(String group, PartitionId partition, long offset, String metadata, Instant committedAt) {
 
     public static final Instant NEVER = Instant.EPOCH;
 
-    /** Names what a group has committed in a partition. */
+    /** Identifies a committed offset by group and partition. */
     public record Key(String group, PartitionId partition) {
         @Override
         public boolean equals(Object other) {

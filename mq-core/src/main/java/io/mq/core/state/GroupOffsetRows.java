@@ -9,10 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 
-/** What groups have committed. */
+/** The checkpoint table of committed offsets. */
 final class GroupOffsetRows extends StateTable<GroupOffset.Key, GroupOffset> {
 
-    /** From this version on, metadata is UTF-8 with a length of four bytes. */
+    /** The first snapshot format version that stores metadata as UTF-8 with a four-byte length. */
     private static final int LONG_METADATA = 8;
 
     GroupOffsetRows() {

@@ -25,12 +25,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** What consumer groups have committed. Changed by the state's thread, read by any. */
+/**
+ * The committed offsets of the consumer groups in a shard. Modified only by the state machine thread; any thread may
+ * read.
+ */
 public final class GroupOffsets implements StatePart {
 
     public static final StateTable<GroupOffset.Key, GroupOffset> OFFSETS = new GroupOffsetRows();
 
-    /** An offset with its generation, its delivery counts and its row in the overview, but without its texts. */
+    /**
+     * The estimated heap size of an offset with its generation, delivery counters and overview row, excluding strings.
+     */
     private static final int OFFSET_BYTES = 400;
 
     private final Logs logs;
@@ -41,7 +46,7 @@ public final class GroupOffsets implements StatePart {
     private final Map<String, Map<PartitionId, GroupOffset>> byGroup = new ConcurrentHashMap<>();
     private final TableChanges<GroupOffset.Key, GroupOffset> changes = new TableChanges<>();
 
-    /** Of partitions in which there is an offset. */
+    /** The assignment generations. A generation exists only if the group has an offset in the partition. */
     private final Generations generations = new Generations();
 
     private final AtomicLong heapBytes = new AtomicLong();
@@ -57,12 +62,12 @@ public final class GroupOffsets implements StatePart {
         return Optional.ofNullable(byGroup.getOrDefault(group, Map.of()).get(partition));
     }
 
-    /** The latest generation of a partition in a group; 0 for none. */
+    /** Returns a group's latest assignment generation in a partition, or 0 if there is none. */
     public long generation(String group, PartitionId partition) {
         return generations.latest(new GroupOffset.Key(group, partition));
     }
 
-    /** The names of all groups that have committed something. */
+    /** Returns the names of all groups that have offsets. */
     public Set<String> groups() {
         return Set.copyOf(byGroup.keySet());
     }
@@ -71,12 +76,12 @@ public final class GroupOffsets implements StatePart {
         return byGroup.containsKey(group);
     }
 
-    /** About what all offsets take of the heap. */
+    /** Returns the estimated heap size of all offsets. */
     public long heapBytes() {
         return heapBytes.get();
     }
 
-    /** The same for one offset. */
+    /** Returns the estimated heap size of one offset. */
     public static long heapBytes(String group, String metadata) {
         return OFFSET_BYTES + group.length() + 2L * metadata.length();
     }
@@ -85,17 +90,17 @@ public final class GroupOffsets implements StatePart {
         return offset == null ? 0 : heapBytes(offset.group(), offset.metadata());
     }
 
-    /** How many groups have committed something. */
+    /** Returns the number of groups that have offsets. */
     public int size() {
         return byGroup.size();
     }
 
-    /** The ids of the topics in which a group has offsets. */
+    /** Returns the topic id of each of a group's offsets. The stream may contain duplicates. */
     IntStream topicIds(String group) {
         return byGroup.getOrDefault(group, Map.of()).keySet().stream().mapToInt(PartitionId::topicId);
     }
 
-    /** All that a group has committed, in the order of partitions. */
+    /** Returns a group's offsets, sorted by partition. */
     public List<GroupOffset> of(String group) {
         return byGroup.getOrDefault(group, Map.of()).values().stream()
                 .sorted((a, b) -> a.partition().compareTo(b.partition()))
@@ -114,7 +119,7 @@ public final class GroupOffsets implements StatePart {
         SegmentLog log = logs.require(command.partition());
         GroupOffset.Key key = new GroupOffset.Key(command.group(), command.partition());
         if (find(command.group(), command.partition()).isEmpty()) {
-            // The group was deleted since it was told to begin here.
+            // The group was deleted after its starting offset was stored. Restart it from the beginning of the log.
             change(new GroupOffset(command.group(), command.partition(), log.start(), "", GroupOffset.NEVER));
         }
         long generation = generations.next(key, command.after());
@@ -184,7 +189,7 @@ public final class GroupOffsets implements StatePart {
         backlogs.get().forget(new QueueId(offset.group(), offset.partition()));
     }
 
-    /** Has the offset of a queue group be that of its oldest unsettled message. */
+    /** Updates a queue group's committed offset, which tracks the group's oldest unsettled message. */
     void follow(QueueId queue, long offset, Instant at) {
         if (find(queue.group(), queue.partition())
                 .filter(present -> present.offset() != offset)

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 
-/** Consumer groups by name. */
+/** The checkpoint table of consumer groups, by name. */
 final class GroupRecordRows extends StateTable<String, GroupRecord> {
 
     GroupRecordRows() {

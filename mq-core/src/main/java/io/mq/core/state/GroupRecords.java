@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The records of consumer groups and, in the catalog, their settings. Changed by the state's thread, read by any. */
+/**
+ * The records of consumer groups: their names, kinds and creation times. In the catalog shard, this class also holds
+ * the groups' settings. Modified only by the state machine thread; any thread may read.
+ */
 public final class GroupRecords implements StatePart {
 
     public static final StateTable<String, GroupRecord> GROUPS = new GroupRecordRows();
@@ -38,7 +41,7 @@ public final class GroupRecords implements StatePart {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** Empty for a group that was never given any. */
+    /** Returns a group's settings, or empty if the group was never configured. */
     public Optional<GroupSettings> settings(String name) {
         return Optional.ofNullable(configured.get(name)).map(Configured::settings);
     }
@@ -48,7 +51,7 @@ public final class GroupRecords implements StatePart {
         return group == null ? Filter.ALL : group.filter;
     }
 
-    /** The groups that have settings, as a view. */
+    /** Returns a read-only view of the names of the groups that have settings. */
     Set<String> configured() {
         return Collections.unmodifiableSet(configured.keySet());
     }
@@ -125,6 +128,6 @@ public final class GroupRecords implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // One shard cannot tell whether a group has offsets left in another.
+        // Keep the group records, because a group may still have offsets in another shard.
     }
 }

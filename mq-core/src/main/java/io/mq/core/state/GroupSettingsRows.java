@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** The settings of consumer groups by name. */
+/** The checkpoint table of consumer group settings, by group name. */
 final class GroupSettingsRows extends StateTable<String, GroupSettings> {
     GroupSettingsRows() {
         super("group_settings", 7);

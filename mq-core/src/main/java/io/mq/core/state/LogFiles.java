@@ -9,22 +9,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The logs whose files a checkpoint has to do with.
+ * The logs whose files a checkpoint must fsync or delete.
  *
- * @param changed logs that have changed, to be forced before it is saved
- * @param deleted topics that are gone, by id; their files go once it is saved
+ * @param changed the modified logs, which must be fsynced before the checkpoint is saved
+ * @param deleted the deleted topics by id, whose files are removed after the checkpoint is saved
  */
 public record LogFiles(Map<PartitionId, ChangedLog> changed, Map<Integer, DeletedTopic> deleted) {
 
     public static final LogFiles NONE = new LogFiles(Map.of(), Map.of());
 
-    /** @param state as the checkpoint has it */
+    /** A modified log, and the state that the checkpoint records for it. */
     public record ChangedLog(SegmentLog log, LogState state) {}
 
-    /** A topic whose files are still there. */
+    /** A deleted topic whose files have not been removed yet. */
     public record DeletedTopic(Topic topic, Collection<SegmentLog> logs) {}
 
-    /** The logs of this checkpoint and of a later one, for one that takes the place of both. */
+    /** Merges these logs with those of a later checkpoint, so that a single checkpoint can cover both. */
     public LogFiles followedBy(LogFiles later) {
         Map<PartitionId, ChangedLog> allChanged = new HashMap<>(changed);
         allChanged.keySet().removeIf(partition -> later.deleted.containsKey(partition.topicId()));

@@ -7,7 +7,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** Where the log of each partition starts and ends. A partition that never held anything has no row. */
+/** The checkpoint table of each log's start and end. A partition that has never been written to has no row. */
 final class LogRows extends StateTable<PartitionId, LogState> {
 
     LogRows() {

@@ -2,11 +2,14 @@ package io.mq.core.state;
 
 import io.mq.core.message.PartitionId;
 
-/** A part of the state that refers to stored records. */
+/** A part of the state that refers to stored records, and can therefore hold back retention. */
 interface LogUser {
-    /** The lowest offset of a log that has to stay; {@link Long#MAX_VALUE} for none. */
+    /** Returns the lowest offset of a log that must be kept, or {@link Long#MAX_VALUE} if no record is needed. */
     long firstNeeded(PartitionId log);
 
-    /** A log gives up its records below an offset, as soon as none of them is needed. */
+    /**
+     * Called when retention wants to delete a log's records before {@code start}. The deletion stops at
+     * {@link #firstNeeded}.
+     */
     default void truncated(PartitionId log, long start) {}
 }

@@ -34,12 +34,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The log of every partition that the shard holds, and their side logs. Changed by the state's thread, read by any. */
+/** The partition logs and side logs of a shard. Modified only by the state machine thread; any thread may read. */
 public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = new LogRows();
 
-    /** On a single node no leader ever changes. */
+    /** The leader epoch written into every batch. It is always 0, even in a cluster. */
     private static final int LEADER_EPOCH = 0;
 
     private final ShardDirectory directory;
@@ -51,10 +51,10 @@ public final class Logs implements StatePart {
     private final List<LogUser> users = new ArrayList<>();
     private final Map<PartitionId, SegmentLog> byPartition = new ConcurrentHashMap<>();
 
-    /** Logs with batches that are applied and not yet in their segments. */
+    /** The logs with applied batches that are not yet visible to readers. */
     private final Map<PartitionId, SegmentLog> unrevealed = new LinkedHashMap<>();
 
-    /** Logs that have changed since the last checkpoint. What is to be kept of them is looked up when one is taken. */
+    /** The logs modified since the last checkpoint. Their state is read when the next checkpoint is taken. */
     private Map<PartitionId, SegmentLog> changed = new HashMap<>();
 
     private Map<Integer, DeletedTopic> deleted = new HashMap<>();
@@ -63,7 +63,7 @@ public final class Logs implements StatePart {
     /** Whether the last {@link #reveal()} found the disk full. */
     private volatile boolean isStalled;
 
-    /** Whether logs may hold what the replay has yet to come to. */
+    /** Whether recovery is in progress, so that log files may contain batches that the replay has not reached yet. */
     private boolean isRecovering = true;
 
     Logs(
@@ -79,7 +79,7 @@ public final class Logs implements StatePart {
         this.listener = listener;
     }
 
-    /** Empty where the partition was deleted, or has yet to be created. */
+    /** Returns a partition's log, or empty if the partition was deleted or has not been created yet. */
     public Optional<SegmentLog> find(PartitionId partition) {
         return Optional.ofNullable(byPartition.get(partition));
     }
@@ -88,7 +88,7 @@ public final class Logs implements StatePart {
         return byPartition.values();
     }
 
-    /** @throws BrokerException {@link Reason#TOPIC_NOT_FOUND} */
+    /** Returns a partition's log, or throws a {@link BrokerException} with {@link Reason#TOPIC_NOT_FOUND}. */
     SegmentLog require(PartitionId partition) {
         return find(partition).orElseThrow(Catalog::gone);
     }
@@ -103,7 +103,7 @@ public final class Logs implements StatePart {
 
     private long use(UseMasterKeyCommand command) throws IOException {
         if (keys.masterKeyId().isEmpty()) {
-            // So that the batches of a segment are all sealed, or none of them is.
+            // Roll every log, so that no segment mixes plaintext and encrypted batches.
             for (Map.Entry<PartitionId, SegmentLog> each : byPartition.entrySet()) {
                 each.getValue().startSegment();
                 changed.put(each.getKey(), each.getValue());
@@ -112,7 +112,10 @@ public final class Logs implements StatePart {
         return keys.use(command.masterKeyId());
     }
 
-    /** The lowest offset of a log that a queue or a schedule needs; {@link Long#MAX_VALUE} for none. */
+    /**
+     * Returns the lowest offset of a log that a queue group or a scheduled message still needs, or
+     * {@link Long#MAX_VALUE} if no record is needed.
+     */
     public long firstNeeded(PartitionId log) {
         return users.stream().mapToLong(user -> user.firstNeeded(log)).min().orElse(Long.MAX_VALUE);
     }
@@ -121,7 +124,7 @@ public final class Logs implements StatePart {
         users.add(user);
     }
 
-    /** Appends what another part's command carries, and answers its first offset. A side log comes with its first batch. */
+    /** Appends a batch for another part of the state, and returns its base offset. Creates a side log on first use. */
     long append(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
         if (!byPartition.containsKey(log)) {
             require(log.main());
@@ -165,7 +168,8 @@ public final class Logs implements StatePart {
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
-        // They hear of the start that is wanted. Else a busy queue would lease ever more below it, and keep it back.
+        // Notify the queues of the requested start offset, even if the log cannot advance that far yet. Otherwise a
+        // busy queue would keep leasing expired messages, and block retention indefinitely.
         long wanted = Math.min(command.logStart(), log.state().end());
         users.forEach(user -> user.truncated(command.partition(), wanted));
         log.advanceStart(Math.min(wanted, firstNeeded(command.partition())));
@@ -174,7 +178,7 @@ public final class Logs implements StatePart {
         return new Advanced(log.start());
     }
 
-    /** As {@link ShardState#reveal()}. */
+    /** Implements {@link ShardState#reveal()}. */
     boolean reveal() throws IOException {
         Iterator<Map.Entry<PartitionId, SegmentLog>> remaining =
                 unrevealed.entrySet().iterator();
@@ -191,7 +195,7 @@ public final class Logs implements StatePart {
         return true;
     }
 
-    /** As {@link ShardState#forceIntoSegments}. */
+    /** Implements {@link ShardState#forceIntoSegments}. */
     Set<RecordBatch> forceIntoSegments(int bytesMin) throws IOException {
         Set<RecordBatch> forced = Collections.newSetFromMap(new IdentityHashMap<>());
         for (SegmentLog log : unrevealed.values()) {
@@ -231,7 +235,11 @@ public final class Logs implements StatePart {
         byPartition.put(partition, log);
     }
 
-    /** @throws CorruptFileException where a log lacks a segment that it should have */
+    /**
+     * Completes the recovery of every log, and returns the number of bytes truncated.
+     *
+     * @throws CorruptFileException if a required segment is missing
+     */
     long completeRecovery() throws IOException {
         long cutBytes = 0;
         for (SegmentLog log : all()) {
@@ -256,7 +264,7 @@ public final class Logs implements StatePart {
         deleted.put(topic.id(), new DeletedTopic(topic, removed));
     }
 
-    /** @throws CorruptFileException where a log holds less than the checkpoint had forced */
+    /** @throws CorruptFileException if a log is shorter than the checkpoint recorded */
     @Override
     public void load(StateImage image) throws IOException {
         for (Topic topic : Catalog.topicsOf(image)) {

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** Numbers by name. */
+/** The checkpoint table of named per-shard numbers, such as the feature level. */
 final class NumberRows extends StateTable<String, Long> {
 
     NumberRows() {

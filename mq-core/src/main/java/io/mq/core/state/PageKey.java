@@ -3,9 +3,9 @@ package io.mq.core.state;
 import io.mq.core.message.PartitionId;
 
 /**
- * Names a page of bytes in a checkpoint.
+ * Identifies a page of a backlog or delay index in a checkpoint.
  *
- * @param group empty for what belongs to no consumer group
+ * @param group the consumer group, or an empty string if the page does not belong to a group
  */
 public record PageKey(String group, PartitionId partition, long number) {
     @Override

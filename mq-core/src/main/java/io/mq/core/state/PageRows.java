@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Pages of bytes that only their part of the state can read. */
+/** A checkpoint table of opaque binary pages. Only the part of the state that owns the table can decode them. */
 final class PageRows extends StateTable<PageKey, ByteBuffer> {
     PageRows(String name) {
         super(name, 7);
     }
 
-    /** The pages of a table by their numbers, for each one that has some. */
+    /** Groups a table's pages by owner, and then by page number. */
     static <T> Map<T, Map<Long, ByteBuffer>> byOwner(Map<PageKey, ByteBuffer> rows, Function<PageKey, T> owner) {
         return rows.keySet().stream()
                 .collect(Collectors.groupingBy(owner, Collectors.toMap(PageKey::number, rows::get)));

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Has checkpoints keep where the partitions of topics with several shards are. Older versions of mq know no such table, so
- * placements wait here for the feature level.
+ * Saves the partition-to-shard mapping of multi-shard topics in checkpoints. Older versions of mq do not know this
+ * table, so mappings are held in memory until the shard reaches {@link Levels#SCALE_OUT}.
  */
 public final class Placements implements StatePart {
 
@@ -29,7 +29,7 @@ public final class Placements implements StatePart {
 
     @Override
     public void addRules(Rules rules) {
-        // Placements come and go with their topics.
+        // Placements have no commands of their own. They change together with their topics.
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** Producers by id. */
+/** The checkpoint table of idempotent producers, by id. */
 final class ProducerRows extends StateTable<Long, ProducerState> {
 
     ProducerRows() {

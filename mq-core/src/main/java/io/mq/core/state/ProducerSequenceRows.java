@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What partitions have of producers. */
+/** The checkpoint table of sequence numbers for each idempotent producer and partition. */
 final class ProducerSequenceRows extends StateTable<Key, ProducerSequences> {
 
     ProducerSequenceRows() {

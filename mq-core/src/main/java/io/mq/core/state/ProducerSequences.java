@@ -10,24 +10,29 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * What a partition has of a producer: enough to tell a batch that is new from one that was sent again. Sequence numbers
- * count records, begin with 0 and start over after 2^32 of them. Source: KIP-98, "Exactly Once Delivery"; unlike there,
- * sequences go on when the epoch rises, so a producer that starts anew can send again what it does not know the fate of.
+ * The sequence state of an idempotent producer in one partition, used to distinguish a new batch from a retry. Sequence
+ * numbers count records, start at 0 and wrap around at 2^32.
  *
- * @param nextSequence what the next batch must begin with
- * @param recent the last batches, oldest first, at most {@link #RECENT_MAX}
+ * <p>Based on KIP-98, "Exactly Once Delivery". Unlike in Kafka, sequences continue across epochs, so a restarted
+ * producer can safely resend batches whose outcome is unknown.
+ *
+ * @param nextSequence the base sequence that the next batch must have
+ * @param recent the most recent batches, oldest first, at most {@link #RECENT_MAX}
  */
 public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
 
-    /** How many batches a producer may have under way in a partition without losing track of what became of them. */
+    /**
+     * The number of recent batches remembered, and so the number that a producer may safely have in flight per
+     * partition.
+     */
     public static final int RECENT_MAX = 16;
 
     static final ProducerSequences NONE = new ProducerSequences(0, List.of());
 
-    /** Where a batch was stored. */
+    /** The sequence range and base offset of a stored batch. */
     public record StoredBatch(int baseSequence, int count, long baseOffset) {}
 
-    /** Names what a partition has of a producer. */
+    /** Identifies a sequence state by producer and partition. */
     public record Key(long producerId, PartitionId partition) {}
 
     public ProducerSequences {
@@ -35,10 +40,10 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
     }
 
     /**
-     * Looks whether a batch is the next one.
+     * Checks a batch's sequence number.
      *
-     * @return empty where it is; the first offset of the batch that was stored where it is one sent again
-     * @throws BrokerException {@link Reason#SEQUENCE_GAP} or {@link Reason#SEQUENCE_FORGOTTEN}
+     * @return empty if this is the next expected batch, or the base offset of the original if it is a duplicate
+     * @throws BrokerException with {@link Reason#SEQUENCE_GAP} or {@link Reason#SEQUENCE_FORGOTTEN} otherwise
      */
     OptionalLong findDuplicate(RecordBatch batch) {
         int sequence = batch.baseSequence();
@@ -50,7 +55,7 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
                 return OptionalLong.of(stored.baseOffset);
             }
         }
-        // The difference of two numbers that start over tells which is ahead.
+        // Sequence numbers wrap around, so compare them by their signed difference.
         int ahead = sequence - nextSequence;
         if (ahead < 0 && ahead + batch.count() <= 0) {
             throw refusal(

@@ -1,9 +1,9 @@
 package io.mq.core.state;
 
 /**
- * A producer that wants what it sends twice to be stored once.
+ * The state of an idempotent producer.
  *
- * @param epoch rises with each of its lives, from 1 on
- * @param lastUsedMillis when its last batch came or its life began, in milliseconds since 1970
+ * @param epoch starts at 1, and increases each time the producer is opened
+ * @param lastUsedMillis when the producer was last opened or sent a batch, in milliseconds since the Unix epoch
  */
 public record ProducerState(long id, int epoch, long lastUsedMillis) {}

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What is known of producers. Changed by the state's thread, read by any. */
+/**
+ * The epochs and sequence numbers of a shard's idempotent producers. Modified only by the state machine thread; any
+ * thread may read.
+ */
 public final class ProducerStates implements StatePart {
 
     public static final StateTable<Long, ProducerState> PRODUCERS = new ProducerRows();
@@ -44,22 +47,25 @@ public final class ProducerStates implements StatePart {
         return Optional.ofNullable(producers.get(producerId));
     }
 
-    /** How many producers are remembered. */
+    /** Returns the number of known producers. */
     public int size() {
         return producers.size();
     }
 
-    /** Whether the partition has something of the producer. */
+    /** Returns whether the partition has sequence state for the producer. */
     public boolean hasSequences(long producerId, PartitionId partition) {
         return sequences.contains(new Key(producerId, partition));
     }
 
-    /** How many pairs of a producer and a partition are remembered. */
+    /** Returns the number of (producer, partition) pairs that have sequence state. */
     public int sequencesSize() {
         return sequences.size();
     }
 
-    /** The ids of producers that have done nothing since then; one that is used meanwhile may be among them or not. */
+    /**
+     * Returns the ids of the producers that have been idle since the given time. A producer that becomes active during
+     * the call may or may not be included.
+     */
     public List<Long> idleSince(Instant time) {
         return byUse.until(time).filter(id -> isIdle(producers.get(id), time)).toList();
     }
@@ -68,12 +74,12 @@ public final class ProducerStates implements StatePart {
         return producer != null && producer.lastUsedMillis() < since.toEpochMilli();
     }
 
-    /** All of them by id, as a view. */
+    /** Returns a read-only view of all producers, by id. */
     Map<Long, ProducerState> byId() {
         return Collections.unmodifiableMap(producers);
     }
 
-    /** What partitions have of them, as a view. */
+    /** Returns a read-only view of the sequence state for each producer and partition. */
     Map<Key, ProducerSequences> sequences() {
         return sequences.asMap();
     }
@@ -99,10 +105,10 @@ public final class ProducerStates implements StatePart {
     }
 
     /**
-     * Begins a producer's next life.
+     * Starts a producer's next epoch.
      *
-     * @param after the epoch of the one that it follows; empty for whichever there is
-     * @throws BrokerException {@link Reason#PRODUCER_FENCED} where another one is known
+     * @param after the expected current epoch, or empty to skip the check
+     * @throws BrokerException with {@link Reason#PRODUCER_FENCED} if the stored epoch differs from {@code after}
      */
     ProducerState open(long producerId, OptionalInt after, Instant time) {
         ProducerState present = producers.get(producerId);
@@ -114,9 +120,9 @@ public final class ProducerStates implements StatePart {
     }
 
     /**
-     * Takes over the life of a producer that has begun elsewhere.
+     * Records a producer epoch that the catalog shard has assigned.
      *
-     * @throws BrokerException {@link Reason#PRODUCER_FENCED} where a later one is known
+     * @throws BrokerException with {@link Reason#PRODUCER_FENCED} if a later epoch is already known
      */
     private ProducerState adopt(long producerId, int epoch, Instant time) {
         int present = find(producerId).map(ProducerState::epoch).orElse(0);
@@ -136,7 +142,10 @@ public final class ProducerStates implements StatePart {
         byUse.changed(producers.put(producer.id(), producer), producer);
     }
 
-    /** What a producer's next batches must begin with, by partition of a topic. For the state machine's thread. */
+    /**
+     * Returns a producer's next expected sequence numbers in a topic, by partition. Call only on the state machine
+     * thread.
+     */
     public Map<Integer, Integer> nextSequences(long producerId, int topicId) {
         Map<Integer, Integer> next = new TreeMap<>();
         for (PartitionId partition : sequences.partitions(producerId, topicId)) {
@@ -148,10 +157,10 @@ public final class ProducerStates implements StatePart {
     }
 
     /**
-     * Looks whether a producer's batch is to be stored.
+     * Checks the epoch and sequence number of a producer's batch.
      *
-     * @return empty where it is; where it was stored before
-     * @throws BrokerException {@link Reason#PRODUCER_NOT_FOUND}, {@link Reason#PRODUCER_FENCED},
+     * @return empty if the batch is new, or the base offset of the original if it is a duplicate
+     * @throws BrokerException with {@link Reason#PRODUCER_NOT_FOUND}, {@link Reason#PRODUCER_FENCED},
      *     {@link Reason#SEQUENCE_GAP} or {@link Reason#SEQUENCE_FORGOTTEN}
      */
     OptionalLong findDuplicate(PartitionId partition, RecordBatch batch) {
@@ -181,7 +190,7 @@ public final class ProducerStates implements StatePart {
                 Map.of("producer_id", Long.toUnsignedString(producerId), "epoch", Integer.toString(epoch)));
     }
 
-    /** Notes a producer's batch that was just stored. */
+    /** Updates the producer's sequence state after a batch has been appended. */
     void stored(PartitionId partition, RecordBatch batch) {
         Key key = new Key(batch.producerId(), partition);
         ProducerSequences more = sequences.find(key).with(batch);
@@ -189,12 +198,12 @@ public final class ProducerStates implements StatePart {
         sequenceChanges.put(key, more);
     }
 
-    /** Notes that a producer has done something. */
+    /** Updates the last-used time of the batch's producer. */
     void used(RecordBatch batch) {
         change(new ProducerState(batch.producerId(), batch.producerEpoch(), batch.appendTimeMillis()));
     }
 
-    /** Forgets those of these that have done nothing since then; answers which. */
+    /** Removes each given producer that has been idle since {@code idleSince}, and returns the removed ids. */
     Set<Long> expire(List<Long> producerIds, Instant idleSince) {
         Set<Long> expired = new HashSet<>();
         for (long id : producerIds) {

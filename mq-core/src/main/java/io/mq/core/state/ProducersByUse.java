@@ -9,25 +9,25 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * Producers by when they were last used, to within {@link #GRAIN_MILLIS}: those that are idle are found without a look at
- * the others. Changed by one thread, read by any.
+ * An index of producers by last-used time, in buckets of {@link #GRAIN_MILLIS}. It allows idle producers to be found
+ * without scanning all producers. Modified by one thread; any thread may read.
  */
 final class ProducersByUse {
 
     /**
-     * One minute. A producer that sends without a pause changes its place once in so long and not with every batch;
-     * beside the days after which one is forgotten it is nothing.
+     * The bucket width. A busy producer changes buckets once a minute instead of with every batch. The imprecision is
+     * negligible, because producers expire only after days.
      */
     static final long GRAIN_MILLIS = 60_000;
 
-    /** Ids, by the minute of the last use. Invariant: no set is empty. */
+    /** Producer ids by the minute of their last use. Invariant: no set is empty. */
     private final NavigableMap<Long, Set<Long>> byMinute = new ConcurrentSkipListMap<>();
 
     private static long minute(long millis) {
         return Math.floorDiv(millis, GRAIN_MILLIS);
     }
 
-    /** @param before null for a producer that is new */
+    /** Moves a producer to the bucket of its last-used time. {@code before} is null for a new producer. */
     void changed(ProducerState before, ProducerState after) {
         long minute = minute(after.lastUsedMillis());
         if (before != null) {
@@ -48,12 +48,12 @@ final class ProducersByUse {
         }
     }
 
-    /** How many different minutes producers were last used in. */
+    /** Returns the number of non-empty buckets. */
     int minutes() {
         return byMinute.size();
     }
 
-    /** All that were last used before then, and such of the same minute that were used later. */
+    /** Returns all producers last used before the given time. May include producers used later in the same minute. */
     Stream<Long> until(Instant time) {
         Map<Long, Set<Long>> minutes = byMinute.headMap(minute(time.toEpochMilli()), true);
         return minutes.values().stream().flatMap(Set::stream);

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** By which rule each command changes the state. */
+/** Dispatches each command to the handler that is registered for its class. */
 final class Rules {
 
-    /** Applies commands of one class. A refusal changes nothing. */
+    /** The handler for one class of commands. A handler that refuses a command must leave the state unchanged. */
     @FunctionalInterface
     interface Rule<C extends Command<R>, R> {
         R apply(C command) throws IOException;
@@ -24,7 +24,7 @@ final class Rules {
         return this;
     }
 
-    /** @throws IllegalStateException where a command that may be journaled has no rule */
+    /** Throws {@link IllegalStateException} unless every command type has a handler. */
     void requireComplete() {
         for (CommandType type : CommandType.values()) {
             if (!byCommand.containsKey(type.command())) {
@@ -34,7 +34,7 @@ final class Rules {
         }
     }
 
-    @SuppressWarnings("unchecked") // A rule is kept under the class of the commands that it takes.
+    @SuppressWarnings("unchecked") // Each handler is stored under the class of its commands.
     <R> R apply(Command<R> command) throws IOException {
         return ((Rule<Command<R>, R>) byCommand.get(command.getClass())).apply(command);
     }

@@ -14,22 +14,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * What partitions have of producers. To forget a producer or a topic costs in proportion to what it has, not to what all
- * have: those that are open wait meanwhile.
+ * The sequence state for each producer and partition. Secondary indexes allow a producer or a topic to be removed
+ * without a full scan, which would stall active producers.
  *
- * <p>Changed by one thread. {@link #find}, {@link #contains} and {@link #size} are for any, all else for that one.
+ * <p>Any thread may call {@link #find}, {@link #contains} and {@link #size}. All other methods are for the single
+ * thread that modifies the map.
  */
 final class SequenceMap {
 
     private final Map<Key, ProducerSequences> byKey = new ConcurrentHashMap<>();
 
-    /** The keys once more, by producer and in the order of partitions. Invariant: no set is empty. */
+    /** An index of each producer's partitions, in sorted order. Invariant: no set is empty. */
     private final Map<Long, NavigableSet<PartitionId>> byProducer = new HashMap<>();
 
-    /** The keys once more, by topic. Invariant: no set is empty. */
+    /** An index of the keys by topic id. Invariant: no set is empty. */
     private final Map<Integer, Set<Key>> byTopic = new HashMap<>();
 
-    /** What nothing was stored under is {@link ProducerSequences#NONE}. */
+    /** Returns the sequence state for a key, or {@link ProducerSequences#NONE} if there is none. */
     ProducerSequences find(Key key) {
         return byKey.getOrDefault(key, ProducerSequences.NONE);
     }
@@ -42,22 +43,22 @@ final class SequenceMap {
         return byKey.size();
     }
 
-    /** How many producers anything is stored of. */
+    /** Returns the number of producers that have sequence state. */
     int producers() {
         return byProducer.size();
     }
 
-    /** How many topics anything is stored of. */
+    /** Returns the number of topics that have sequence state. */
     int topics() {
         return byTopic.size();
     }
 
-    /** Everything, as a view. */
+    /** Returns a read-only view of all entries. */
     Map<Key, ProducerSequences> asMap() {
         return Collections.unmodifiableMap(byKey);
     }
 
-    /** The partitions of a topic that have something of a producer, in their order, as a view. */
+    /** Returns a sorted view of the topic's partitions that have sequence state for a producer. */
     SortedSet<PartitionId> partitions(long producerId, int topicId) {
         return byProducer
                 .getOrDefault(producerId, Collections.emptyNavigableSet())
@@ -78,7 +79,7 @@ final class SequenceMap {
         byTopic.clear();
     }
 
-    /** @param removedKeys told of each key */
+    /** Removes all of a producer's entries, passing each removed key to {@code removedKeys}. */
     void removeProducer(long producerId, Consumer<Key> removedKeys) {
         Set<PartitionId> removed = byProducer.remove(producerId);
         if (removed == null) {
@@ -92,7 +93,7 @@ final class SequenceMap {
         }
     }
 
-    /** @param removedKeys told of each key */
+    /** Removes all of a topic's entries, passing each removed key to {@code removedKeys}. */
     void removeTopic(int topicId, Consumer<Key> removedKeys) {
         Set<Key> removed = byTopic.remove(topicId);
         if (removed == null) {

@@ -20,14 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All state of a shard that survives a restart, changed by commands alone. The same commands in the same order give an
- * equal state and byte-identical segments, on whatever machine and at whatever time.
+ * The durable state of a shard, which changes only through commands. The same commands in the same order produce an
+ * equal state and byte-identical segments, on any machine and at any time.
  *
- * <p>The state consists of {@linkplain StatePart parts}, which have the rules; what is here holds for all of them.
+ * <p>The state is divided into {@linkplain StatePart parts}, each of which handles its own commands. This class
+ * dispatches commands to the parts, and coordinates their checkpoints and recovery.
  *
- * <p>{@link #apply}, {@link #reveal}, {@link #takeDelta} and {@link #replaceBy} belong to one thread at a time; the views
- * ({@link #catalog}, {@link #logs}, {@link #offsets}, {@link #producers}, {@link #access}, {@link #keys}) may be read by
- * any.
+ * <p>Only one thread at a time may call {@link #apply}, {@link #reveal}, {@link #takeDelta} and {@link #replaceBy}. Any
+ * thread may read {@link #catalog}, {@link #logs}, {@link #offsets}, {@link #producers}, {@link #access} and
+ * {@link #keys}.
  */
 public final class ShardState implements StateMachine {
 
@@ -43,7 +44,10 @@ public final class ShardState implements StateMachine {
     private final Backlogs backlogs;
     private final Timetables timetables;
 
-    /** The catalog is the first to forget a topic and the last to have it: whoever finds one there finds all of it. */
+    /**
+     * The parts of the state, with the catalog first. A topic is removed from the catalog first and added to it last,
+     * so a topic in the catalog is also present in all other parts.
+     */
     private final List<StatePart> parts = new ArrayList<>();
 
     private final Rules rules = new Rules();
@@ -66,7 +70,7 @@ public final class ShardState implements StateMachine {
                 timetables,
                 producers,
                 logs,
-                // Before the level, in whose table it is kept.
+                // The checksum must precede the level, because it is saved in the level's table.
                 checksum,
                 level,
                 access,
@@ -79,9 +83,9 @@ public final class ShardState implements StateMachine {
     }
 
     /**
-     * The state as a checkpoint has it, for the replay of what came later; {@link #completeRecovery} must follow.
+     * Restores the state from a checkpoint. The caller must then replay the journal and call {@link #completeRecovery}.
      *
-     * @throws CorruptFileException where a log holds less than the checkpoint had forced
+     * @throws CorruptFileException if a log is shorter than the checkpoint recorded
      */
     public static ShardState restore(StateImage image, ShardDirectory directory, LogStorage storage)
             throws IOException {
@@ -96,46 +100,49 @@ public final class ShardState implements StateMachine {
         }
     }
 
-    /** Forgets everything and deletes all logs; {@link #replaceBy} must follow. */
+    /**
+     * Clears the state and deletes all logs, in preparation for a snapshot. The caller must then call
+     * {@link #replaceBy}.
+     */
     public void discard() throws IOException {
         List<Topic> topics = catalog.topics();
         for (StatePart part : parts) {
             part.clear();
         }
-        // What had changed of all that is of no use to any checkpoint.
+        // Drop the pending changes, so that no checkpoint saves the discarded state.
         parts.forEach(part -> part.takeChanges(new StateDelta.Builder()));
         topics.forEach(listener::topicDiscarded);
     }
 
-    /** Takes the state as another node's checkpoint has it, whose segments have been put in place. */
+    /** Loads the state from another node's snapshot. The snapshot's segment files must already be installed. */
     public void replaceBy(StateImage image) throws IOException {
         load(image);
         catalog.topics().forEach(listener::topicChanged);
     }
 
     /**
-     * Call after the journal has been replayed: what logs hold beyond that was never acknowledged, and goes.
+     * Truncates log data that neither the checkpoint nor the journal covers. Such data was never acknowledged. Call
+     * this after the journal replay.
      *
-     * @return how many bytes were cut off
-     * @throws CorruptFileException where a log lacks a segment that it should have
+     * @return the number of bytes removed
+     * @throws CorruptFileException if a required segment is missing
      */
     public long completeRecovery() throws IOException {
         return logs.completeRecovery();
     }
 
-    /** Says who is told of changes from now on; to be called before commands are applied by another thread. */
+    /** Sets the listener for state changes. Call this before another thread starts to apply commands. */
     public void setListener(StateListener listener) {
         this.listener = listener;
     }
 
-    /** Whether a full disk keeps applied messages from readers. */
+    /** Returns whether applied messages are still invisible to readers because the disk is full. */
     public boolean isStalled() {
         return logs.isStalled();
     }
 
     /**
-     * Whether a topic has been deleted, and not just not been created yet. Only for who looks at the state while nothing is
-     * applied.
+     * Returns whether a topic was deleted, as opposed to not yet created. Call only while no command is being applied.
      */
     public boolean hasDeleted(int topicId) {
         return catalog.hasDeleted(topicId);
@@ -185,12 +192,12 @@ public final class ShardState implements StateMachine {
         return keys;
     }
 
-    /** Whether nothing was ever stored here. Only for who looks at the state while nothing is applied. */
+    /** Returns whether no topic has ever been created. Call only while no command is being applied. */
     public boolean isNew() {
         return catalog.isNew();
     }
 
-    /** Begins with the newest feature level: for a new state that no other node has a part in. */
+    /** Sets the newest feature level. Use this only for a new shard that is not shared with other nodes. */
     public void beginWithNewestLevel() {
         level.beginWithNewest();
     }
@@ -238,9 +245,9 @@ public final class ShardState implements StateMachine {
     }
 
     /**
-     * What changed since the last call, for a checkpoint.
+     * Returns the changes since the last call, for the next checkpoint.
      *
-     * @return empty while a full disk keeps applied batches from their segments: a checkpoint must not count on them
+     * @return empty if a full disk has kept applied batches from being written, since a checkpoint must not cover them
      */
     public Optional<StateDelta> takeDelta(LogPosition applied) {
         if (logs.hasUnrevealed()) {

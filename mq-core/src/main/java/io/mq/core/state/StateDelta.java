@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What has changed since the checkpoint before.
+ * The changes to a shard's state since the previous checkpoint.
  *
- * @param tables what has changed in each table; those in which nothing has are not there
- * @param files what is to be forced before this is saved, and what may be deleted after
+ * @param tables the changes by table; unchanged tables are omitted
+ * @param files the logs to fsync before this delta is saved, and the logs to delete afterwards
  */
 public record StateDelta(
         LogPosition applied, int nextTopicId, Map<StateTable<?, ?>, TableDelta<?, ?>> tables, LogFiles files) {
@@ -20,7 +20,7 @@ public record StateDelta(
         tables = Map.copyOf(tables);
     }
 
-    /** Gathers what the parts of the state have to say. */
+    /** Collects the changes from all parts of the state. */
     public static final class Builder {
 
         private final Map<StateTable<?, ?>, TableDelta<?, ?>> tables = new HashMap<>();
@@ -42,7 +42,11 @@ public record StateDelta(
             return this;
         }
 
-        /** @throws IllegalStateException where a table has not been heard of: a checkpoint would lose its changes */
+        /**
+         * Builds the delta after checking that every table has reported its changes.
+         *
+         * @throws IllegalStateException if a table is missing, because the checkpoint would lose that table's changes
+         */
         StateDelta complete(LogPosition applied) {
             for (StateTable<?, ?> table : StateTables.ALL) {
                 if (!tables.containsKey(table)) {
@@ -58,17 +62,17 @@ public record StateDelta(
         }
     }
 
-    @SuppressWarnings("unchecked") // Changes are kept under the table that they belong to.
+    @SuppressWarnings("unchecked") // Each delta is stored under the table of the same types.
     public <K, V> TableDelta<K, V> of(StateTable<K, V> table) {
         return (TableDelta<K, V>) tables.getOrDefault(table, NOTHING);
     }
 
-    /** Whether nothing is to be saved but how far commands have been applied. */
+    /** Returns whether no table has changed. The applied position may still have advanced. */
     public boolean isEmpty() {
         return tables.isEmpty();
     }
 
-    /** One change with the effect of this one and then a later one. */
+    /** Merges this delta and a later delta into a single delta with the same effect. */
     public StateDelta followedBy(StateDelta later) {
         Map<StateTable<?, ?>, TableDelta<?, ?>> all = new HashMap<>(tables);
         later.tables.keySet().forEach(table -> all.put(table, followedBy(later, table)));

@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The whole state as of one command, as a checkpoint holds it.
+ * The complete state of a shard at one journal position, as stored in a checkpoint.
  *
- * @param applied the last command whose effect is included
- * @param nextTopicId what the next topic's id will be
- * @param tables the rows of each table; those that have none are not there
+ * @param applied the position of the last command included
+ * @param nextTopicId the id that the next new topic gets
+ * @param tables the rows by table; empty tables are omitted
  */
 public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?, ?>, Map<?, ?>> tables) {
 
@@ -20,23 +20,24 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
         tables = Map.copyOf(tables);
     }
 
-    /** A state without any rows. */
+    /** Creates an image without any rows. */
     public StateImage(LogPosition applied, int nextTopicId) {
         this(applied, nextTopicId, Map.of());
     }
 
-    /** This state with rows in a table that had none. */
+    /** Returns a copy of this image with the given rows in a previously empty table. */
     public <K, V> StateImage with(StateTable<K, V> table, Map<K, V> rows) {
         if (rows.isEmpty()) {
             return this;
         }
         Map<StateTable<?, ?>, Map<?, ?>> all = new HashMap<>(tables);
-        // Map.copyOf probes linearly, which takes quadratic time for keys such as g1, g2 … with each partition.
+        // Avoid Map.copyOf(): its linear probing takes quadratic time for keys with similar hash codes, such as groups
+        // g1, g2 and so on, each combined with every partition.
         all.put(table, Collections.unmodifiableMap(new HashMap<>(rows)));
         return new StateImage(applied, nextTopicId, all);
     }
 
-    @SuppressWarnings("unchecked") // Rows are kept under the table that they belong to.
+    @SuppressWarnings("unchecked") // Rows are stored under the table of the same types.
     public <K, V> Map<K, V> rows(StateTable<K, V> table) {
         return (Map<K, V>) tables.getOrDefault(table, Map.of());
     }

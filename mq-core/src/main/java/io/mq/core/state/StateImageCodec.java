@@ -8,15 +8,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The state as it goes from one node to another: a version 4, the term 8 and index 8 of the last command, the next topic's
- * id 4, then each of {@link StateTables#ALL} that the version has, with the number of its rows before it. It is written in
- * the oldest version that has room for all there is, so that nodes which know no newer one can read it.
+ * Encodes a shard's state for a snapshot that is sent to another node.
+ *
+ * <p>The header holds the format version (4 bytes), the term and index of the last command (8 bytes each) and the next
+ * topic id (4 bytes). Each table of {@link StateTables#ALL} that exists in that version follows, as a row count and the
+ * rows. The encoder uses the oldest version that can represent the state, so that older nodes can read the snapshot.
  */
 public final class StateImageCodec {
 
     private static final int VERSION = 8;
 
-    /** The oldest that is written. */
+    /** The oldest format version that is still written. */
     private static final int VERSION_MIN = 2;
 
     private StateImageCodec() {}
@@ -50,7 +52,11 @@ public final class StateImageCodec {
         }
     }
 
-    /** @throws IOException where a newer mq has written it, or nobody */
+    /**
+     * Decodes a state image.
+     *
+     * @throws IOException if the format version is invalid, or too new for this version of mq
+     */
     public static StateImage decode(DataInput in) throws IOException {
         int version = in.readInt();
         if (version < 1 || version > VERSION) {

@@ -5,7 +5,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentLog;
 
-/** Told what became visible. Called on the state machine's thread; must return at once. */
+/** Notified when state changes become visible. The methods run on the state machine thread and must not block. */
 public interface StateListener {
 
     StateListener NONE = new StateListener() {
@@ -25,28 +25,31 @@ public interface StateListener {
         public void groupMoved(String group, PartitionId partition, long offset) {}
     };
 
-    /** Readers now see records up to {@code end}. */
+    /** Called when the records before offset {@code end} have become visible to readers. */
     void advanced(PartitionId partition, long end);
 
-    /** The topic is new, or has more partitions or another configuration than before. */
+    /** Called when a topic has been created, or its partition count or configuration has changed. */
     void topicChanged(Topic topic);
 
     void topicDeleted(Topic topic);
 
-    /** What this node has of the topic makes way for another node's state, in which the topic may well be. */
+    /**
+     * Called when the local copy of a topic is discarded to install a snapshot. The snapshot may contain the topic
+     * again.
+     */
     default void topicDiscarded(Topic topic) {
         topicDeleted(topic);
     }
 
-    /** The log's start moved; files of it may have become obsolete. */
+    /** Called when a log's start offset has advanced, which may have made some of its segments obsolete. */
     void startAdvanced(SegmentLog log);
 
-    /** A seek has moved what a group has committed in a partition. */
+    /** Called when a seek has changed a group's committed offset in a partition. */
     void groupMoved(String group, PartitionId partition, long offset);
 
-    /** Some node has begun a generation of a partition in a group. */
+    /** Called when any node has started a new assignment generation for a group and partition. */
     default void assigned(String group, PartitionId partition) {}
 
-    /** Messages of a queue may have become ready, or members may hold fewer. */
+    /** Called when a queue may have new ready messages, or its members may hold fewer leases. */
     default void queueChanged(QueueId queue) {}
 }

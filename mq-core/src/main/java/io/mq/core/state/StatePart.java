@@ -4,26 +4,27 @@ import io.mq.core.message.Topic;
 import java.io.IOException;
 
 /**
- * A part of a shard's state. It owns its data, the rules by which commands change them, and the tables in which a checkpoint
- * keeps them. Views on it may be read by any thread; all methods here belong to the state's own.
+ * A part of a shard's state. Each part owns its data, the handlers of the commands that change the data, and its
+ * checkpoint tables. Only the state machine thread may call the methods of this interface, but any thread may use a
+ * part's read methods.
  */
 interface StatePart {
 
-    /** Says by which rules commands change it. */
+    /** Registers the handlers for this part's commands. */
     void addRules(Rules rules);
 
-    /** Takes what a checkpoint has of it, where it is empty. */
+    /** Loads this part's data from a checkpoint. The part must be empty. */
     void load(StateImage image) throws IOException;
 
-    /** Adds what has changed in each of its tables since the last call. */
+    /** Adds the changes to each of this part's tables since the last call to the delta. */
     void takeChanges(StateDelta.Builder delta);
 
-    /** Forgets everything, and deletes the files that belong to it. */
+    /** Removes all of this part's data, and deletes its files. */
     void clear() throws IOException;
 
-    /** Makes room for a topic's partitions from {@code firstPartition} on, before anybody can see them. */
+    /** Prepares a topic's new partitions, from {@code firstPartition} on. Called before they become visible. */
     default void addPartitions(Topic topic, int firstPartition) throws IOException {}
 
-    /** Forgets what it has of a topic. */
+    /** Removes this part's data for a deleted topic. */
     void removeTopic(Topic topic);
 }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * What a checkpoint keeps of one part of the state: rows by key, and how they are written where a state goes to another
- * node. There is one object for each table, and {@link StateTables} has them all.
+ * Describes a checkpoint table of keyed rows, and encodes those rows for snapshots. Each table has a single instance,
+ * which is listed in {@link StateTables}.
  */
 public abstract class StateTable<K, V> {
 
@@ -18,7 +18,7 @@ public abstract class StateTable<K, V> {
         this(name, 1);
     }
 
-    /** @param since the first version of the {@link StateImageCodec} that has the table */
+    /** @param since the first {@link StateImageCodec} format version that includes this table */
     StateTable(String name, int since) {
         this.name = name;
         this.since = since;
@@ -28,19 +28,19 @@ public abstract class StateTable<K, V> {
         return since;
     }
 
-    /** The first version that has room for a value. */
+    /** Returns the oldest snapshot format version that can represent a value. */
     int versionFor(V value) {
         return since;
     }
 
     abstract void write(DataOutput out, K key, V value) throws IOException;
 
-    /** For a table whose rows have another layout in a later version. */
+    /** Writes a row in the given format version. Override this if the row layout differs between versions. */
     void write(DataOutput out, K key, V value, int version) throws IOException {
         write(out, key, value);
     }
 
-    /** @param version of the {@link StateImageCodec} that has written the row */
+    /** Reads a row that was written in the given {@link StateImageCodec} format version. */
     abstract Map.Entry<K, V> read(DataInput in, int version) throws IOException;
 
     static void writeBytes(DataOutput out, byte[] bytes) throws IOException {

@@ -2,10 +2,10 @@ package io.mq.core.state;
 
 import java.util.List;
 
-/** The tables of a state. */
+/** The list of all checkpoint tables. */
 public final class StateTables {
 
-    /** In the order in which a state has them on its way to another node; a new one comes last. */
+    /** All tables, in the order in which a snapshot encodes them. Add new tables only at the end. */
     public static final List<StateTable<?, ?>> ALL = List.of(
             Catalog.TOPICS,
             Logs.LOGS,

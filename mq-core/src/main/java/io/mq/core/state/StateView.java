@@ -22,17 +22,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a node's shards hold, as one. The first has the catalog; a topic, and each of its partitions, is there once
- * all shards know of it.
+ * A combined read-only view of all shards on a node. Shard 0 holds the catalog. A topic or partition becomes visible
+ * only when all shards know it.
  *
- * <p>Safe for use by any thread; each shard changes what it has by itself.
+ * <p>Thread-safe, but not a consistent snapshot, because each shard changes independently.
  */
 public final class StateView {
 
     private final Catalog catalog;
     private final GroupRecords records;
 
-    /** All shards, the first included. */
+    /** All shards, including shard 0. */
     private final List<ShardState> shards;
 
     public StateView(List<ShardState> shards) {
@@ -41,7 +41,7 @@ public final class StateView {
         this.records = shards.get(0).groups();
     }
 
-    // --- topics ---
+    // Topics
 
     public Optional<Topic> topic(String name) {
         return catalog.find(name).flatMap(this::asKnownToAll);
@@ -67,40 +67,42 @@ public final class StateView {
         return known == 0 ? Optional.empty() : Optional.of(topic.with(known, topic.config()));
     }
 
-    /** Like {@link #requireTopic(String, String)}, of a field that is called {@code topic}. */
+    /** Calls {@link #requireTopic(String, String)} with the field name {@code topic}. */
     public Topic requireTopic(String name) {
         return requireTopic("topic", name);
     }
 
     /**
-     * @param field the request's field that has the name, for the error's text
-     * @throws BrokerException {@link Reason#TOPIC_NOT_FOUND}, or {@link Reason#INVALID_NAME} for what cannot be the name
-     *     of any topic, so that an error never carries a text without bounds
+     * Returns the topic with the given name.
+     *
+     * @param field the request field that supplied the name, for use in the error message
+     * @throws BrokerException with {@link Reason#TOPIC_NOT_FOUND} if the topic does not exist. An invalid name causes
+     *     {@link Reason#INVALID_NAME} instead, so that the error never repeats unbounded input.
      */
     public Topic requireTopic(String field, String name) {
         return topic(name).orElseThrow(() -> Catalog.notFound(field, name));
     }
 
-    /** All topics, by name. */
+    /** Returns all topics, sorted by name. */
     public List<Topic> topics() {
         return catalog.topics().stream()
                 .flatMap(topic -> asKnownToAll(topic).stream())
                 .toList();
     }
 
-    /** How many topics the catalog has. */
+    /** Returns the number of topics in the catalog. */
     public int topicCount() {
         return catalog.size();
     }
 
-    /** How many partitions the catalog's topics have. */
+    /** Returns the total number of partitions in the catalog. */
     public int partitionCount() {
         return catalog.partitions();
     }
 
-    // --- logs ---
+    // Logs
 
-    /** Empty where the partition was deleted, or has yet to be created. */
+    /** Returns a partition's log, or empty if the partition was deleted or has not been created yet. */
     public Optional<SegmentLog> log(PartitionId partition) {
         for (ShardState shard : shards) {
             Optional<SegmentLog> log = shard.logs().find(partition);
@@ -111,7 +113,11 @@ public final class StateView {
         return Optional.empty();
     }
 
-    /** @throws BrokerException {@link Reason#TOPIC_NOT_FOUND} where the topic has been deleted meanwhile */
+    /**
+     * Returns a partition's log.
+     *
+     * @throws BrokerException with {@link Reason#TOPIC_NOT_FOUND} if the topic has been deleted in the meantime
+     */
     public SegmentLog requireLog(Topic topic, PartitionId partition) {
         return log(partition)
                 .orElseThrow(() -> BrokerException.of(
@@ -125,9 +131,9 @@ public final class StateView {
     }
 
     /**
-     * The key that a stored batch was sealed with.
+     * Returns the encryption key with the given id, for decrypting a stored batch.
      *
-     * @throws BrokerException {@link Reason#TOPIC_DELETED} where it is gone, with its topic
+     * @throws BrokerException with {@link Reason#TOPIC_DELETED} if the key was deleted together with its topic
      */
     public TopicKey requireKey(long id) {
         for (ShardState shard : shards) {
@@ -139,7 +145,7 @@ public final class StateView {
         throw BrokerException.of(Reason.TOPIC_DELETED, "the topic was deleted while it was being read");
     }
 
-    // --- groups ---
+    // Groups
 
     public Optional<GroupOffset> offset(String group, PartitionId partition) {
         for (ShardState shard : shards) {
@@ -151,30 +157,33 @@ public final class StateView {
         return Optional.empty();
     }
 
-    /** The latest generation of a partition in a group that this node knows of; 0 for none. */
+    /** Returns a group's latest assignment generation in a partition as known to this node, or 0 if there is none. */
     public long generation(String group, Topic topic, int partition) {
         return shards.get(topic.shardOf(partition)).offsets().generation(group, topic.partition(partition));
     }
 
-    /** All that a group has committed. */
+    /** Returns a group's offsets from all shards. */
     public Stream<GroupOffset> offsets(String group) {
         return shards.stream().flatMap(shard -> shard.offsets().of(group).stream());
     }
 
-    /** The names of all groups that have committed something or have settings, sorted. */
+    /** Returns the sorted names of all groups that have offsets or settings. */
     public Set<String> groups() {
         Set<String> names = new TreeSet<>(records.configured());
         shards.forEach(shard -> names.addAll(shard.offsets().groups()));
         return names;
     }
 
-    /** Whether the group has committed something or has settings. */
+    /** Returns whether the group has offsets or settings. */
     public boolean hasGroup(String group) {
         return records.configured().contains(group)
                 || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
     }
 
-    /** How many groups there are at the most: one counts for its settings, and for each shard that it has offsets in. */
+    /**
+     * Returns an upper bound on the number of groups. A group is counted once if it has settings, and once more for
+     * each shard in which it has offsets.
+     */
     public int groupCount() {
         return records.configured().size()
                 + shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
@@ -184,7 +193,7 @@ public final class StateView {
         return records.settings(group).orElse(GroupSettings.DEFAULTS);
     }
 
-    /** Of all groups that were given any. */
+    /** Returns the settings of all configured groups. */
     public Stream<GroupSettings> groupSettings() {
         return records.configured().stream().map(this::settings);
     }
@@ -193,7 +202,7 @@ public final class StateView {
         return records.filter(group);
     }
 
-    /** The topics in which a group has offsets, by name. */
+    /** Returns the topics in which a group has offsets, sorted by name. */
     public List<Topic> topicsOf(String group) {
         return shards.stream()
                 .flatMapToInt(shard -> shard.offsets().topicIds(group))
@@ -204,7 +213,7 @@ public final class StateView {
                 .toList();
     }
 
-    // --- queues and schedules ---
+    // Queues and scheduled messages
 
     public List<String> queueGroups() {
         return records.configured().stream()
@@ -212,12 +221,15 @@ public final class StateView {
                 .toList();
     }
 
-    /** Empty where the group has not begun in the partition. */
+    /** Returns a group's backlog in a partition, or empty if the group has no offset there. */
     public Optional<Backlog> backlog(String group, Topic topic, int partition) {
         return shards.get(topic.shardOf(partition)).backlogs().find(new QueueId(group, topic.partition(partition)));
     }
 
-    /** Empty also where the group has read nothing of the partition yet. Cheaper, for those who look for messages in it. */
+    /**
+     * Like {@link #backlog}, but also returns empty if the group has not read from the partition yet. This avoids
+     * creating a temporary backlog for callers that only look for existing messages.
+     */
     public Optional<Backlog> storedBacklog(String group, Topic topic, int partition) {
         return shards.get(topic.shardOf(partition))
                 .backlogs()
@@ -231,12 +243,12 @@ public final class StateView {
                 .toList();
     }
 
-    /** What all backlogs take of the heap. */
+    /** Returns the total heap usage of all backlogs. */
     public Footprint backlogFootprint() {
         return shards.stream().map(shard -> shard.backlogs().footprint()).reduce(Footprint.NONE, Footprint::plus);
     }
 
-    /** What all scheduled messages take of the heap. */
+    /** Returns the estimated heap size of the indexes of all scheduled messages. */
     public long scheduledBytes() {
         return timetables().mapToLong(Timetable::heapBytes).sum();
     }
@@ -249,7 +261,7 @@ public final class StateView {
         return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition));
     }
 
-    /** Whether a group has an offset in each partition of a topic. */
+    /** Returns whether a group has an offset in every partition of a topic. */
     public boolean hasBegunEverywhere(String group, Topic topic) {
         return IntStream.range(0, topic.partitions())
                 .allMatch(partition -> offset(group, topic.partition(partition)).isPresent());

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Notes what changes in a table between two checkpoints. Confined to the state's thread. */
+/** Tracks the changes to a table between two checkpoints. Used only by the state machine thread. */
 final class TableChanges<K, V> {
 
     private Set<K> removed = new HashSet<>();
@@ -22,12 +22,12 @@ final class TableChanges<K, V> {
         removed.add(key);
     }
 
-    /** @param value empty for a row that is gone */
+    /** Records a row's new value, or the row's removal if the value is empty. */
     void set(K key, Optional<V> value) {
         value.ifPresentOrElse(present -> put(key, present), () -> remove(key));
     }
 
-    /** Everything noted since the last call. */
+    /** Returns and clears the changes recorded since the last call. */
     TableDelta<K, V> take() {
         TableDelta<K, V> taken = new TableDelta<>(removed, put);
         removed = new HashSet<>();

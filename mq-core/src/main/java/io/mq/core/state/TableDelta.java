@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What has changed in a table.
+ * The changes to one checkpoint table.
  *
- * @param removed keys of rows that are gone; one that never was there does no harm
- * @param put new and changed rows, none of them among the removed
+ * @param removed the keys of the deleted rows; may include keys that were never stored
+ * @param put the new and updated rows; no key is also in {@code removed}
  */
 public record TableDelta<K, V>(Set<K> removed, Map<K, V> put) {
 
-    /** One change with the effect of this one and then a later one. */
+    /** Merges this delta and a later delta into a single delta with the same effect. */
     TableDelta<K, V> followedBy(TableDelta<K, V> later) {
         Set<K> allRemoved = new HashSet<>(removed);
         allRemoved.removeAll(later.put.keySet());

@@ -20,17 +20,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which messages of one side log wait, in pages of its offsets. The due times of a full page go into the log itself; the heap keeps a
- * bit for each message and the page's earliest time.
+ * The delay index of one side log, which tracks the pending scheduled messages and their due times. The index is
+ * divided into pages of consecutive offsets. The due times of a full page are moved into the side log itself, so the
+ * heap keeps only one bit per message and the page's earliest due time.
  *
- * <p>Changed by the state's thread, read by any.
+ * <p>Modified only by the state machine thread; any thread may read.
  */
 public final class Timetable {
     private static final int PAGE_OFFSETS = 1024;
     private static final long ON_HEAP = -1;
     private static final int PAGE_HEAP_BYTES = 300;
 
-    /** More than one command takes messages from, so that those left out cannot be overtaken. */
+    /**
+     * The maximum number of pages that {@link #due} returns. It exceeds the number of pages that one command can take
+     * messages from, so no message is published ahead of an earlier message in an omitted page.
+     */
     private static final int DUE_PAGES_MAX = 300;
 
     private final PartitionId log;
@@ -39,18 +43,18 @@ public final class Timetable {
     private final Set<Long> changed = new HashSet<>();
     private long waiting;
 
-    /** The lengths of all pages' {@link Page#dueTimes}. */
+    /** The total length of the {@link Page#dueTimes} arrays of all pages. */
     private long dueTimesOnHeap;
 
-    /** Nothing is due before. */
+    /** A lower bound on the due times of all pending messages. */
     private long nextDue = Expiry.NEVER;
 
     /**
-     * A page as it was when somebody looked.
+     * A point-in-time copy of a page of the delay index.
      *
-     * @param nextDue nothing of it is due before
-     * @param waiting by position in the page
-     * @param stored the record that has its due times; empty while they are in {@code dueTimes}
+     * @param nextDue a lower bound on the due times of the page's messages
+     * @param waiting the pending messages, by position in the page
+     * @param stored the location of the record that holds the due times, or empty if they are in {@code dueTimes}
      */
     public record PageView(
             PartitionId log, long number, long nextDue, BitSet waiting, Optional<Place> stored, ByteBuffer dueTimes) {
@@ -64,7 +68,10 @@ public final class Timetable {
         long nextDue = Expiry.NEVER;
         long storedAt = ON_HEAP;
 
-        /** Empty where they are stored, and in a full page whose messages are all due at {@link #nextDue}. */
+        /**
+         * The due times by position in the page. Empty if they have been moved to the side log, or if the page is full
+         * and all its messages are due at {@link #nextDue}.
+         */
         long[] dueTimes = {};
 
         long[] allDueTimes() {
@@ -108,7 +115,7 @@ public final class Timetable {
         });
     }
 
-    /** Writes each as its difference from the one before. */
+    /** Writes an array with delta encoding: each number is stored as its difference from the previous number. */
     private static void packNumbers(Packer out, long[] numbers) {
         out.add(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
@@ -116,7 +123,7 @@ public final class Timetable {
         }
     }
 
-    /** Reads {@link PageView#dueTimes}, too. */
+    /** Decodes a delta-encoded array, such as {@link PageView#dueTimes}. */
     public static long[] unpackNumbers(Unpacker in) {
         long[] numbers = new long[in.nextInt()];
         for (int i = 0; i < numbers.length; i++) {
@@ -161,7 +168,7 @@ public final class Timetable {
         return page != null && page.waiting.get(positionOf(offset));
     }
 
-    /** @param offsets of messages that wait */
+    /** Removes messages from the index. All offsets must belong to pending messages. */
     synchronized void remove(List<Long> offsets) {
         offsets.forEach(offset -> pages.get(offset / PAGE_OFFSETS).waiting.clear(positionOf(offset)));
         waiting -= offsets.size();
@@ -180,7 +187,9 @@ public final class Timetable {
         });
     }
 
-    /** Nothing of a page whose times are stored is due before this. */
+    /**
+     * Sets the earliest due time of a page. Used for pages whose due times are on disk, and so cannot be scanned here.
+     */
     synchronized void postpone(long number, long dueAt) {
         Page page = pages.get(number);
         if (page != null) {
@@ -210,12 +219,15 @@ public final class Timetable {
         return waiting;
     }
 
-    /** An estimate. */
+    /** Returns the estimated heap size of this index. */
     synchronized long heapBytes() {
         return (long) pages.size() * PAGE_HEAP_BYTES + dueTimesOnHeap * Long.BYTES;
     }
 
-    /** {@link Long#MAX_VALUE} where nothing waits. A page's due times lie behind its messages, and so stay as long as they do. */
+    /**
+     * Returns the offset of the first pending message, or {@link Long#MAX_VALUE} if there is none. A page's due times
+     * are stored after its messages, so retaining the log from this offset also retains the due times.
+     */
     public synchronized long firstWaiting() {
         return pages.isEmpty()
                 ? Long.MAX_VALUE
@@ -223,12 +235,12 @@ public final class Timetable {
                         + pages.firstEntry().getValue().waiting.nextSetBit(0);
     }
 
-    /** Whether {@link #due} or {@link #full} may have something. */
+    /** Returns whether {@link #due} or {@link #full} may return any pages. */
     public synchronized boolean hasWork(long now) {
         return nextDue <= now || onHeap.size() > 1;
     }
 
-    /** The earliest pages that may have something due. */
+    /** Returns the pages that may contain due messages, earliest first, up to {@link #DUE_PAGES_MAX}. */
     public synchronized List<PageView> due(long now) {
         nextDue = pages.values().stream().mapToLong(page -> page.nextDue).min().orElse(Expiry.NEVER);
         return pages.entrySet().stream()
@@ -239,7 +251,7 @@ public final class Timetable {
                 .toList();
     }
 
-    /** Some pages whose due times are to be stored: nothing is added to them any more. */
+    /** Returns up to {@code max} full pages whose due times are still on the heap and can be moved to the side log. */
     public synchronized List<PageView> full(int max) {
         return onHeap.stream()
                 .limit(Math.min(max, Math.max(0, onHeap.size() - 1)))

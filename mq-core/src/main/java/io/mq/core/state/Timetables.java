@@ -19,7 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The scheduled messages of the shard, by the side logs in which they wait. Changed by the state's thread, read by any. */
+/**
+ * The delay indexes of a shard, one for each side log that holds scheduled messages. Modified only by the state machine
+ * thread; any thread may read.
+ */
 public final class Timetables implements StatePart, LogUser {
     public static final StateTable<PageKey, ByteBuffer> PAGES = new PageRows("timetable_page");
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Values that write themselves as bytes, by the id of their topic. */
+/** A checkpoint table that maps topic ids to values that are encoded as byte arrays. */
 final class TopicBytesRows<V> extends StateTable<Integer, V> {
     private final Function<V, byte[]> toBytes;
     private final Function<byte[], V> fromBytes;

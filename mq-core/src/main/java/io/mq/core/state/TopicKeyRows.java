@@ -6,7 +6,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** Wrapped keys by their ids. */
+/** The checkpoint table of wrapped topic encryption keys, by key id. */
 final class TopicKeyRows extends StateTable<Long, TopicKey> {
 
     TopicKeyRows() {

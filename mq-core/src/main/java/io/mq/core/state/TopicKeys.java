@@ -13,41 +13,42 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The keys that seal topics' batches, wrapped, and whether batches are to be sealed. Changed by the state's thread, read by any.
+ * A shard's encryption state: the wrapped topic keys, and the id of the master key if encryption is enabled. Modified
+ * only by the state machine thread; any thread may read.
  */
 public final class TopicKeys implements StatePart {
 
-    /** By the key's id. */
+    /** The checkpoint table of topic keys, by key id. */
     public static final StateTable<Long, TopicKey> KEYS = new TopicKeyRows();
 
     private static final String MASTER_KEY = "master_key";
 
-    /** The id of no master key. */
+    /** The master key id that means that encryption is disabled. */
     private static final long NONE = 0;
 
     private final Catalog catalog;
     private final FeatureLevel numbers;
     private final Map<Long, TopicKey> byId = new ConcurrentHashMap<>();
 
-    /** One of each topic's keys, by the topic's id. */
+    /** The key that encrypts each topic's new batches, by topic id. A topic may have further keys. */
     private final Map<Integer, TopicKey> byTopic = new ConcurrentHashMap<>();
 
     private final TableChanges<Long, TopicKey> changes = new TableChanges<>();
     private volatile long masterKeyId = NONE;
 
-    /** @param numbers keeps the master key's id */
+    /** @param numbers the part of the state whose checkpoint table stores the master key id */
     TopicKeys(Catalog catalog, FeatureLevel numbers) {
         this.catalog = catalog;
         this.numbers = numbers;
     }
 
-    /** Under which master key batches are sealed now; empty where they are not. */
+    /** Returns the id of the current master key, or empty if encryption is disabled. */
     public Optional<Long> masterKeyId() {
         long id = masterKeyId;
         return id == NONE ? Optional.empty() : Optional.of(id);
     }
 
-    /** The same of a state that is not loaded yet. */
+    /** Returns the master key id in a checkpoint, or empty if encryption is disabled. */
     public static Optional<Long> masterKeyId(StateImage image) {
         return Optional.ofNullable(image.rows(FeatureLevel.NUMBERS).get(MASTER_KEY));
     }
@@ -56,21 +57,22 @@ public final class TopicKeys implements StatePart {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** The key for a topic's next batches; empty where it has none yet. */
+    /** Returns the key for encrypting a topic's new batches, or empty if the topic has no key yet. */
     public Optional<TopicKey> ofTopic(int topicId) {
         return Optional.ofNullable(byTopic.get(topicId));
     }
 
-    /** All of them, as a view. */
+    /** Returns a read-only view of all keys. */
     public Collection<TopicKey> all() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
     /**
-     * Makes sure that a sealed batch can be opened as long as its topic is there, and that no other one comes behind it.
+     * Checks that a batch may be stored. An encrypted batch needs its key to be in this shard, so that it can always be
+     * decrypted. A plaintext batch is allowed only while encryption is disabled.
      *
-     * @throws BrokerException where the key did not get into the log before the batch, or the batch was sent before it was known
-     *     that it has to be sealed
+     * @throws BrokerException if the key was not committed before the batch, or if encryption was enabled after a
+     *     plaintext batch was submitted
      */
     void requireStorable(int topicId, RecordBatch batch) {
         if (!batch.isSealed()) {
@@ -109,7 +111,7 @@ public final class TopicKeys implements StatePart {
         byTopic.put(key.topicId(), key);
     }
 
-    /** Answers the one before, 0 for none. */
+    /** Sets the master key id. Returns the previous id, or 0 if there was none. */
     long use(long id) {
         long before = masterKeyId;
         masterKeyId = id;

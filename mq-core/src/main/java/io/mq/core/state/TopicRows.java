@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Topics by id. A setting that is unset is 0 where 0 is no value, and -1 else. */
+/** The checkpoint table of topics, by id. An unset setting is encoded as 0, or as -1 if 0 is a valid value. */
 final class TopicRows extends StateTable<Integer, Topic> {
 
-    /** Knew nothing of shards. */
+    /** The snapshot format version whose topic rows have no shard count. */
     private static final int FIRST_VERSION = 1;
 
     TopicRows() {

@@ -1,2 +1,2 @@
-/** Everything that survives a restart, and the deterministic machine that commands drive. */
+/** The durable state of a shard, and the deterministic state machine that applies commands to it. */
 package io.mq.core.state;
