@@ -30,19 +30,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What a queue group has yet to do in one partition. All messages from {@link #next} on are untouched. Below it, each one that the group
- * is not done with has a slot, and a settled one takes no room at all.
+ * The delivery state of one queue group in one partition. The group has not read the messages at or after
+ * {@link #next}. Below that offset, each unsettled or dead message has a {@link Slot}, and a completed message uses no
+ * memory.
  *
- * <p>Changed by the state's thread, read by any.
+ * <p>Only the state machine's thread changes a backlog. Any thread may read it.
  */
 public final class Backlog {
-    /** The number of the page that has all but the slots. */
+    /** The number of the head page, which stores everything except the slots in a checkpoint. */
     static final long HEAD = -1;
 
-    /** With its entries in the shard's maps, and its head page while a checkpoint is written. */
+    /** The heap size of an empty backlog, including its entries in the shard's maps and its serialized head page. */
     static final int EMPTY_HEAP_BYTES = 1500;
 
-    /** Of the five maps that a queue may have while it has slots: keys, members, leases and two kinds of notes. */
+    /**
+     * The heap size of the five maps that a non-empty backlog may have: keys, members, leases and two kinds of notes.
+     */
     static final int MAPS_HEAP_BYTES = 5 * ShrinkingMap.HEAP_BYTES;
 
     private static final List<Status> UNSETTLED =
@@ -57,17 +60,20 @@ public final class Backlog {
     private final Transitions transitions;
     private long next;
 
-    /** What {@link #needing} was last asked and where it found some, so that each step of a copy need not begin anew. No state. */
+    /**
+     * The log start that {@link #needing} was last called with. Together with {@link #lastNeeding}, it lets the next
+     * call resume the scan. Both are only a cache, not replicated state.
+     */
     private Place lastLimit;
 
     private long lastNeeding;
 
     /**
-     * What a lease would find.
+     * A summary of the backlog, used to plan the next lease command.
      *
-     * @param allowance how many messages the brake lets through
-     * @param heldMax of the first message that is ready, as in {@link Granted}
-     * @param isDue whether time may have something to change
+     * @param allowance the number of messages that the circuit breaker allows to be leased
+     * @param heldMax the {@link Granted#heldMax} of the first ready message
+     * @param isDue whether a lease, delay or TTL may have run out, or a redrive has messages to return
      */
     public record Outlook(
             long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
@@ -106,7 +112,7 @@ public final class Backlog {
 
     private void admit(Admission admission) {
         if (admission.from() > next) {
-            // A seek has moved the queue back since its log was read.
+            // A seek moved the queue back after these messages were read from the log.
             return;
         }
         for (Arrival arrival : admission.arrivals()) {
@@ -133,7 +139,10 @@ public final class Backlog {
                 .toList();
     }
 
-    /** Whoever starts or resumes a redrive has mended something, so that releases the brake. */
+    /**
+     * Applies a redrive command and returns the number of messages left to redrive. Starting or resuming a redrive also
+     * resets the circuit breaker, because the operator has presumably fixed the cause of the failures.
+     */
     public synchronized int redrive(RedriveCommand command) {
         job.steer(command);
         if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) {
@@ -167,7 +176,11 @@ public final class Backlog {
         return slot.notes().original().equals(Optional.of(source.content()));
     }
 
-    /** @param baseOffset where the command's batch was appended */
+    /**
+     * Points the slots of the copied messages at their new records.
+     *
+     * @param baseOffset the offset at which the command's batch was appended
+     */
     public synchronized void copied(CopyMessagesCommand command, long baseOffset) {
         long offset = baseOffset;
         for (Source source : command.sources()) {
@@ -192,7 +205,10 @@ public final class Backlog {
         }
     }
 
-    /** Everything from this offset on is untouched again. Of what is before it, only the dead stay. */
+    /**
+     * Moves the queue to an offset. Messages from that offset on become unread. Earlier messages are skipped unless
+     * they are dead.
+     */
     public synchronized void seek(long offset) {
         slots.all()
                 .filter(slot -> slot.offset >= offset || !slot.status.isDead())
@@ -206,7 +222,10 @@ public final class Backlog {
 
     // --- retention ---
 
-    /** The lowest offset of a log that has to stay until its record is copied; {@link Long#MAX_VALUE} for none. */
+    /**
+     * Returns the lowest offset in the log whose record must be copied before retention deletes it, or
+     * {@link Long#MAX_VALUE} if there is none.
+     */
     public synchronized long firstNeeded(PartitionId log) {
         return needed(log, Long.MAX_VALUE, 0)
                 .mapToLong(need -> need.place.offset())
@@ -214,7 +233,10 @@ public final class Backlog {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Some of the records that keep a log from starting at an offset, each as the content of its message. */
+    /**
+     * Returns up to {@code max} records that must be copied before the log can be truncated to {@code start}. The
+     * {@link Item#content} of each item is the location of the record to copy.
+     */
     public synchronized List<Item> needing(PartitionId log, long start, int max) {
         Place limit = new Place(log, start);
         long from = limit.equals(lastLimit) ? lastNeeding : 0;
@@ -248,14 +270,20 @@ public final class Backlog {
         });
     }
 
-    /** A dead message lasts as long as its letter, edited or not. */
+    /**
+     * Returns whether truncating the log to {@code start} drops the message. A dead message, even an edited one, is
+     * dropped together with its dead letter.
+     */
     private boolean goesWith(Slot slot, PartitionId log, long start) {
         return slot.status == Status.BURIED
                 ? slot.notes().deadLetter().orElseThrow().isBefore(log, start)
                 : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
     }
 
-    /** Retention takes what nobody has touched, as it does from log groups, and dead letters when their time is over. */
+    /**
+     * Returns whether the message's record must survive retention. Retention may delete dead letters and, as for log
+     * groups, messages that no consumer has tried.
+     */
     private boolean needsRecord(Slot slot) {
         return slot.notes().copy().isPresent()
                 || switch (slot.status) {
@@ -266,7 +294,10 @@ public final class Backlog {
                 };
     }
 
-    /** A log gives up what is not needed below an offset: the partition's own, a side log, or that of its dead letters. */
+    /**
+     * Drops the messages that are lost when a log is truncated to {@code start}. The log may be the partition itself, a
+     * side log or the dead-letter partition.
+     */
     public synchronized void truncated(PartitionId log, long start) {
         slots.all()
                 .filter(slot -> goesWith(slot, log, start))
@@ -278,7 +309,10 @@ public final class Backlog {
         }
     }
 
-    /** The dead go with their letters. Those that were redriven fall back on their own records, which may still be there. */
+    /**
+     * Drops the dead messages of a deleted dead-letter partition. Redriven messages fall back to their original
+     * records, which may still exist.
+     */
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
         slots.all()
@@ -295,7 +329,7 @@ public final class Backlog {
         return next;
     }
 
-    /** The oldest message that is neither done nor dead, of those below {@link #next}. */
+    /** Returns the oldest message below {@link #next} that is neither done nor dead. */
     public synchronized Optional<Item> oldest() {
         return UNSETTLED.stream()
                 .map(slots::first)
@@ -325,7 +359,10 @@ public final class Backlog {
         return Optional.ofNullable(slots.find(offset)).map(this::itemOf);
     }
 
-    /** What a message at or after {@link #next} is going to be, where an earlier one of its key is open. */
+    /**
+     * Returns an unread message as a blocked item if an earlier message with the same key is unsettled, and empty
+     * otherwise.
+     */
     public synchronized Optional<Item> blocked(Arrival arrival) {
         return order.firstOf(arrival.key())
                 .filter(first -> first.offset < arrival.offset())
@@ -369,7 +406,10 @@ public final class Backlog {
                 slot.notes());
     }
 
-    /** How a message below {@link #next} that has no slot has left the queue; empty where that is forgotten. */
+    /**
+     * Returns the final state of a message that has left the queue, or empty if the history no longer covers it. The
+     * offset must be below {@link #next} and have no slot.
+     */
     public synchronized Optional<DeliveryState> endOf(long offset) {
         return history.endOf(offset);
     }
@@ -382,7 +422,7 @@ public final class Backlog {
         return slots.count(status);
     }
 
-    /** How many have ever left the queue in this way. */
+    /** Returns the total number of messages that have left the queue in the given state. */
     public synchronized long total(DeliveryState end) {
         return history.total(end);
     }
@@ -391,7 +431,7 @@ public final class Backlog {
         return job.progress();
     }
 
-    /** How many a redrive would have left here once it has selected these offsets, or all. */
+    /** Returns the number of messages that would be left to redrive after adding these offsets (all, if empty). */
     public synchronized int redriveRemainingWith(Optional<List<Long>> offsets) {
         return job.remainingWith(offsets);
     }
@@ -402,14 +442,14 @@ public final class Backlog {
                 .plus(Footprint.of(fixedBytes + order.heapBytes() + history.heapBytes() + brake.heapBytes()));
     }
 
-    /** Has several views answer of one moment. */
+    /** Runs several reads under the backlog's lock, so that they see a consistent state. */
     public synchronized <T> T atOnce(Supplier<T> views) {
         return views.get();
     }
 
     // --- checkpoints ---
 
-    /** The pages that may have changed since the last call, by number; empty for one that is gone. */
+    /** Returns the pages that may have changed since the last call, by page number. A deleted page maps to empty. */
     public synchronized Map<Long, Optional<ByteBuffer>> takeChanges() {
         Map<Long, Optional<ByteBuffer>> pages = slots.takeChanges();
         pages.put(HEAD, Optional.of(Packer.pack(out -> {
@@ -421,7 +461,7 @@ public final class Backlog {
         return pages;
     }
 
-    /** All that a checkpoint may have. */
+    /** Returns the numbers of all pages that a checkpoint may contain for this backlog. */
     public synchronized List<Long> pageNumbers() {
         return Stream.concat(Stream.of(HEAD), slots.pageNumbers()).toList();
     }

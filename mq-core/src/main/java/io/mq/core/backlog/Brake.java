@@ -6,24 +6,34 @@ import io.mq.core.message.Unpacker;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Keeps a broken consumer from emptying a partition into its dead letters. While it is on, single messages try whether work succeeds again. */
+/**
+ * A circuit breaker that keeps a broken consumer from dead-lettering a whole partition. While the breaker is tripped,
+ * only single trial messages are leased, to test whether processing succeeds again.
+ */
 final class Brake {
     static final int KEYS = 100;
     static final int KEY_HEAP_BYTES = 72;
     private static final long TRIAL_MILLIS = 10_000;
 
-    /** Fewer failed keys are bad messages sooner than a broken consumer, unless the group's percentage is lower still. */
+    /**
+     * The minimum number of failed keys that trips the breaker, since fewer suggest bad messages rather than a broken
+     * consumer. A very low {@code brake_percent} lowers this minimum.
+     */
     private static final int FAILED_KEYS_MIN = 10;
 
-    /** So that two good trials release the default brake, and one good message among ten does not for long. */
+    /**
+     * The number of failures that a successful trial clears. With the default settings, two successful trials reset the
+     * breaker, but a consumer that fails nine messages in ten soon trips it again.
+     */
     private static final int FORGIVEN_BY_TRIAL = 10;
 
-    /** Whether each of the last keys has failed for good, the oldest first; empty while none has. */
+    /** Maps each recent key to whether it failed permanently, oldest first. Empty while there are no failures. */
     private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
     /**
-     * Acks from before the first of {@link #recent}, each taken for a key: a healthy queue need not note its keys, and a few bad
-     * messages in a row do not stop it. Each later outcome displaces one. Invariant: earlierAcks + recent.size() <= KEYS.
+     * The number of acks before the first entry of {@link #recent}, each counted as one successful key. Counting them
+     * means that a healthy queue need not track keys, and that a few consecutive bad messages do not trip the breaker.
+     * Each later outcome replaces one of these acks. Invariant: {@code earlierAcks + recent.size() <= KEYS}.
      */
     private int earlierAcks;
 
@@ -36,7 +46,7 @@ final class Brake {
                 && 100 * failures > percent * (earlierAcks + recent.size());
     }
 
-    /** How many messages may be leased. */
+    /** Returns the number of messages that may be leased now. */
     int allowance(RetryPolicy retries, long now) {
         if (!isOn(retries)) {
             return Integer.MAX_VALUE;

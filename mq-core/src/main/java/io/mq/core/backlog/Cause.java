@@ -2,13 +2,13 @@ package io.mq.core.backlog;
 
 import java.util.Locale;
 
-/** Why a message has failed for good. Stored by position: a new constant comes last. */
+/** The reason why a message failed permanently. Stored by ordinal, so add new constants at the end. */
 public enum Cause {
     REJECTED,
     ATTEMPTS_EXHAUSTED,
     LEASE_EXPIRED;
 
-    /** As people read it. */
+    /** Returns the lower-case name that users see. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

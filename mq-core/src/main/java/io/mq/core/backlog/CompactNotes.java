@@ -6,14 +6,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * {@link Notes} as a slot keeps them: the three numbers that differ from message to message, and one shared object for the
- * rest. So a nack, a dead letter or a copy adds a small, known size to a message, which can be reserved in advance.
+ * The compact form in which a slot stores its {@link Notes}. The expiry time, dead-letter offset and copy offset are
+ * stored per message, and all other fields are in a shared object. A nack, dead letter or copy therefore adds a small,
+ * fixed size to a message, which can be reserved in advance.
  */
 class CompactNotes {
-    /** Without an expiry, which a message has from its admission on or never. */
+    /** The heap size without an expiry time. A message cannot gain an expiry time after it enters the backlog. */
     static final int HEAP_BYTES = 32;
 
-    /** The notes with 0 in place of the three numbers. */
+    /** The shared part of the notes, in which the expiry time, dead-letter offset and copy offset are 0. */
     final Notes common;
 
     private final long deadLetterOffset;
@@ -44,7 +45,7 @@ class CompactNotes {
         this.copyOffset = notes.copy().map(Place::offset).orElse(0L);
     }
 
-    /** @param shared returns the instance to keep for the common part */
+    /** @param shared interns the part of the notes that messages have in common */
     static CompactNotes of(Notes notes, UnaryOperator<Notes> shared) {
         Notes common = shared.apply(with(notes, 0, 0, 0));
         return notes.expiresAt() == Expiry.NEVER ? new CompactNotes(notes, common) : new Expiring(notes, common);

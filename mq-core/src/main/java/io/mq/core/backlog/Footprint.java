@@ -3,38 +3,38 @@ package io.mq.core.backlog;
 import java.nio.ByteBuffer;
 
 /**
- * What the state of queues takes of the heap, in estimated bytes.
+ * The estimated heap usage of queue state, in bytes.
  *
- * @param peak what it may grow to without further messages, leases, reasons or edits
- * @param reasons what consumers' reasons take, here and in a checkpoint that is being written
- * @param checkpoint what all of its pages take while a checkpoint writes or loads them
+ * @param peak the size that the state can reach without new messages, leases, failure reasons or edits
+ * @param reasons the size of the consumers' failure reasons, including their copies while a checkpoint is written
+ * @param checkpoint the size of all serialized pages while a checkpoint is written or loaded
  */
 public record Footprint(long used, long peak, long reasons, long checkpoint) {
     public static final Footprint NONE = new Footprint(0, 0, 0, 0);
 
-    /** The most that one more message adds. */
+    /** The maximum number of heap bytes that one more message adds. */
     public static final int MESSAGE_BYTES_MAX =
             Slot.HEAP_BYTES + CompactNotes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + Brake.KEY_HEAP_BYTES;
 
-    /** The most that a queue's first message adds besides. */
+    /** The maximum number of additional heap bytes that the first message of a queue adds. */
     public static final int QUEUE_BYTES_MAX =
             Backlog.EMPTY_HEAP_BYTES + Backlog.MAPS_HEAP_BYTES + Slots.PAGE_HEAP_BYTES;
 
-    /** Of something that does not grow. */
+    /** Returns the footprint of state that has a fixed size. */
     public static Footprint of(long bytes) {
         return new Footprint(bytes, bytes, 0, 0);
     }
 
-    /** The most that one more reason adds. */
+    /** Returns the maximum footprint of one more failure reason. */
     public static Footprint ofReason(String reason) {
         long bytes = SharedValues.ENTRY_HEAP_BYTES + Notes.HEAP_BYTES + 2L * reason.length();
         return new Footprint(bytes, bytes, bytes + 2L * reason.length(), 2L * reason.length());
     }
 
-    /** Of one page of a checkpoint once it is loaded, without the keys, which pages have in common. */
+    /** Returns the footprint of a checkpoint page after loading. Message keys are excluded because they span pages. */
     public static Footprint ofPage(long number, ByteBuffer page) {
         if (number == Backlog.HEAD) {
-            // History and brake take several times their packed size.
+            // The history and the circuit breaker use several times their serialized size on the heap.
             return of(Backlog.EMPTY_HEAP_BYTES + 6L * page.remaining());
         }
         Slots slots = new Slots();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How many messages have left a queue in which way, and which were the latest that left it without an ack. */
+/**
+ * Counts the messages that have left a queue by final state, and remembers the latest offset ranges that left without
+ * an ack.
+ */
 final class History {
     private static final int RANGES_MAX = 256;
     private static final int RANGE_HEAP_BYTES = 36;
@@ -20,7 +23,7 @@ final class History {
     private final Deque<Range> ranges = new ArrayDeque<>(0);
     private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
 
-    /** Below this offset, a message that is in no range may have been in one. */
+    /** The history is complete from this offset on. Ranges below it may have been evicted. */
     private long completeFrom;
 
     void add(long from, long to, DeliveryState end) {
@@ -49,7 +52,7 @@ final class History {
         completeFrom = Math.min(completeFrom, offset);
     }
 
-    /** Empty where that is forgotten. */
+    /** Returns the final state of the message at an offset, or empty if the history no longer covers it. */
     Optional<DeliveryState> endOf(long offset) {
         return ranges.stream()
                 .filter(range -> range.from <= offset && offset < range.to)

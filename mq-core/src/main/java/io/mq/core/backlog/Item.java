@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A message that its queue is not done with, as it was when somebody looked.
+ * An immutable snapshot of an unsettled or dead message in a queue.
  *
- * @param attempts those that have failed
- * @param time until when it is leased or delayed; since when it is parked or dead
- * @param lease under which it is leased, or was until that expired
- * @param behind the offset that it is blocked by
- * @param content where its record is
+ * @param attempts the number of failed delivery attempts
+ * @param time the end of the lease or delay, or the time when the message was parked or became dead
+ * @param lease the current lease, or the last lease if that expired
+ * @param behind the offset of the message that blocks this message
+ * @param content the location of the message's record
  */
 public record Item(
         long offset,

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Moves slots from status to status so that none overtakes one of its key: only the oldest of a key is ever ready, and only while no
- * other is leased. Dead slots have left their key.
+ * Changes the status of slots while preserving the delivery order per key. Only the oldest message of a key can be
+ * ready, and only while no other message of that key is leased. Dead messages do not block their key.
  */
 final class KeyOrder {
     static final int KEY_HEAP_BYTES = 96;
@@ -16,21 +16,24 @@ final class KeyOrder {
     private final ShrinkingMap<Long, Line> byKey = new ShrinkingMap<>();
     private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
 
-    /** The slots of one key, linked by ascending offset. */
+    /** A linked list of the slots that share a key, in offset order. */
     private static final class Line {
         Slot first;
         Slot last;
         int leased;
 
-        /** Where the last change was, so that a redrive does not walk the line for each message; may be null. */
+        /**
+         * The position of the last insertion or removal, or null. It saves a redrive from scanning the list for each
+         * message.
+         */
         Slot recent;
     }
 
-    /** @param slots may have some already, from a checkpoint */
+    /** @param slots may already contain slots that were loaded from a checkpoint */
     KeyOrder(Slots slots) {
         this.slots = slots;
         if (slots.isEmpty()) {
-            // Every view of a partition that its group has yet to read comes here.
+            // Fast path: an empty backlog is created for every view of a partition that the group has not read yet.
             return;
         }
         slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {
@@ -51,12 +54,15 @@ final class KeyOrder {
         countLease(slot, 1);
     }
 
-    /** Makes it ready, or has it wait for its turn. */
+    /** Makes the slot ready, or blocked if another message with the same key must go first. */
     void queueUp(Slot slot) {
         move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0);
     }
 
-    /** Where that ends a lease, it ends those of the key's later messages too, without an attempt. */
+    /**
+     * Changes the status of a slot. If the slot was leased, later messages with the same key also lose their leases,
+     * without using an attempt.
+     */
     void move(Slot slot, Status status, long time) {
         if (slot.status == Status.LEASED) {
             countLease(slot, -1);
@@ -144,7 +150,7 @@ final class KeyOrder {
         }
     }
 
-    /** Null stands for either end of the line. */
+    /** Links two slots as neighbors. A null argument stands for the start or the end of the list. */
     private static void connect(Line line, Slot before, Slot after) {
         line.recent = before;
         if (before == null) {
@@ -170,7 +176,10 @@ final class KeyOrder {
         return before;
     }
 
-    /** What a blocked slot waits for: the oldest of its key or, where a redrive has made it the oldest, one that is leased. */
+    /**
+     * Returns the slot that a blocked slot waits for. This is normally the oldest slot of the key. If a redrive made
+     * the blocked slot itself the oldest, it waits for a later slot that is leased.
+     */
     Slot blocker(Slot blocked) {
         Slot first = byKey.get(blocked.key).first;
         return first != blocked

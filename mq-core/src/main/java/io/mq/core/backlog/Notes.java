@@ -9,12 +9,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What only some messages of a queue have.
+ * The optional attributes of a queued message. Most messages have none.
  *
- * @param reason what its consumer has said last
- * @param copy what is delivered in the place of its own record
- * @param original what it was before its first edit; empty too where that was deleted with the dead letters
- * @param isSelected whether a redrive has yet to come to it
+ * @param reason the last failure reason that a consumer gave
+ * @param copy the location of the record that is delivered instead of the message's own record
+ * @param original the location of the content before the first edit; empty if the message was not edited, or if that
+ *     content was deleted with the dead-letter topic
+ * @param isSelected whether the message is waiting to be redriven
  */
 public record Notes(
         long expiresAt,
@@ -25,7 +26,7 @@ public record Notes(
         boolean isEdited,
         Optional<Place> original,
         boolean isSelected) {
-    /** With a few places and without the text of its reason. */
+    /** The heap size, including a few record locations but excluding the text of the reason. */
     static final int HEAP_BYTES = 200;
 
     static final Notes NONE = expiring(Expiry.NEVER);
@@ -38,7 +39,10 @@ public record Notes(
         return new Notes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, original, isSelected);
     }
 
-    /** The dead letter has the reason from here on, and the content unless that is an edit. */
+    /**
+     * Returns the notes after dead-lettering. The reason and any unedited copy are dropped, because the dead letter now
+     * holds both.
+     */
     Notes buried(Place place) {
         Optional<Place> edit = copy.filter(any -> isEdited);
         return new Notes(expiresAt, cause, "", Optional.of(place), edit, isEdited, original, isSelected);
@@ -73,7 +77,11 @@ public record Notes(
         return new Notes(expiresAt, cause, reason, deadLetter, copy, isEdited, original, is);
     }
 
-    /** Retention may have taken its own record by now, and whoever brings it back wants it though its time to live is over. */
+    /**
+     * Returns the notes after a redrive. The content falls back to the dead letter, because retention may have deleted
+     * the original record. The expiry is cleared, because the operator wants the message delivered regardless of its
+     * TTL.
+     */
     Notes revived() {
         return new Notes(
                 Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, original, false);

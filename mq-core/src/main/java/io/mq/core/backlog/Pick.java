@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Chooses what one member is leased: the oldest that are ready, as long as each fits with the others. */
+/** Selects the messages to lease to one member: the oldest ready messages, until the next would exceed a limit. */
 final class Pick {
     private final Want want;
     private final RetryPolicy retries;
@@ -32,7 +32,9 @@ final class Pick {
         return pick.picked;
     }
 
-    /** One more of each key in turn, so that no key takes the room of the others. */
+    /**
+     * Adds the blocked successors of the selected messages, round-robin by key, so that no key fills the whole batch.
+     */
     private void addSuccessors() {
         for (int i = 0; i < picked.size(); i++) {
             Slot next = picked.get(i).nextOfKey;

@@ -10,16 +10,22 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Which dead and parked messages are to come again, and at which pace. They come by offset, and so in the order of their keys. */
+/**
+ * Tracks which dead and parked messages of a partition are to be redriven, and limits the rate. Messages return in
+ * offset order, which preserves the order per key.
+ */
 final class RedriveJob {
-    /** Time in which nothing was applied is not made up for beyond this. */
+    /** The maximum idle time that the rate limiter makes up for with a burst. */
     private static final long BURST_NANOS = 1_000_000_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Slots slots;
 
-    /** How many slots {@linkplain Slot#isSelected are selected}. A set of their offsets would take as much heap as they do. */
+    /**
+     * The number of slots that are {@linkplain Slot#isSelected selected} for the redrive. Only the count is kept,
+     * because a set of offsets would use as much heap as the slots themselves.
+     */
     private int selected;
 
     /** No slot below this offset is selected. */
@@ -28,10 +34,10 @@ final class RedriveJob {
     private State state = State.NONE;
     private long redriven;
 
-    /** From one message of this partition to the next. */
+    /** The time between two redriven messages of this partition. */
     private long intervalNanos = 1;
 
-    /** Up to when the pace is used up. */
+    /** The time up to which the rate limiter's allowance has been used. */
     private long usedUntilNanos;
 
     RedriveJob(Slots slots) {
@@ -74,12 +80,15 @@ final class RedriveJob {
         intervalNanos = Math.max(1, jobNanos / Math.max(1, selected));
     }
 
-    /** Steps of the golden ratio spread any number of partitions over an interval, so that their messages do not all come at once. */
+    /**
+     * Returns a per-partition time shift, so that the partitions do not all redrive a message at the same moment.
+     * Multiples of the golden ratio spread any number of partitions evenly over the interval.
+     */
     private long headStartNanos(RedriveCommand command) {
         return intervalNanos / 1000 * (command.queue().partition().partition() * 618L % 1000);
     }
 
-    /** How many it would have left with a further selection, as in {@link RedriveCommand}. */
+    /** Returns the number of messages that would be left to redrive after adding these offsets (all, if empty). */
     int remainingWith(Optional<List<Long>> offsets) {
         if (offsets.isEmpty()) {
             return Stream.of(Status.values())
@@ -95,7 +104,7 @@ final class RedriveJob {
                         .count();
     }
 
-    /** Has the job leave a slot alone. */
+    /** Removes a slot from the redrive, if it is selected. */
     void drop(Slot slot) {
         if (!slot.isSelected()) {
             return;
@@ -111,12 +120,12 @@ final class RedriveJob {
         return state == State.RUNNING ? unusedNanos(now) / intervalNanos : 0;
     }
 
-    /** A burst, and what has gone by of one more interval. */
+    /** Returns the rate limiter's unused time, capped at one burst plus just under one interval. */
     private long unusedNanos(long now) {
         return Math.min(now * NANOS_PER_MILLI - usedUntilNanos, BURST_NANOS + intervalNanos - 1);
     }
 
-    /** Those whose turn it is. */
+    /** Returns the selected slots that the rate limit allows to be redriven now, and counts them as redriven. */
     List<Slot> take(long now) {
         long allowance = allowance(now);
         if (allowance <= 0) {

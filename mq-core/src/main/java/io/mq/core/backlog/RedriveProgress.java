@@ -1,10 +1,10 @@
 package io.mq.core.backlog;
 
-/** How far the last redrive has come. */
+/** The progress of the most recent redrive. */
 public record RedriveProgress(State state, long redriven, long remaining) {
     public static final RedriveProgress NONE = new RedriveProgress(State.NONE, 0, 0);
 
-    /** Stored by position. A job is in the last of these that any of its partitions is in. */
+    /** The state of a redrive, stored by ordinal. Across partitions, the state with the highest ordinal wins. */
     public enum State {
         NONE,
         FINISHED,

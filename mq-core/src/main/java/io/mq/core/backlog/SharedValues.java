@@ -2,9 +2,11 @@ package io.mq.core.backlog;
 
 import java.util.function.ToIntFunction;
 
-/** Keeps one instance of each value for as long as a slot uses it, and counts the heap of those instances. */
+/**
+ * Interns values with reference counting, so that slots share equal values. Also tracks the heap size of the values.
+ */
 final class SharedValues<T> {
-    /** Of a {@link Use} and its place in the map. */
+    /** The heap size of a {@link Use} and its map entry. */
     static final int ENTRY_HEAP_BYTES = 64;
 
     private final ShrinkingMap<T, Use<T>> uses = new ShrinkingMap<>();
@@ -24,7 +26,7 @@ final class SharedValues<T> {
         this.heapBytesOf = heapBytesOf;
     }
 
-    /** Returns the instance to keep in place of the value. */
+    /** Returns the shared instance that equals the value, and increments its reference count. */
     T acquire(T value) {
         Use<T> use = uses.get(value);
         if (use == null) {

@@ -3,20 +3,23 @@ package io.mq.core.backlog;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A hash map whose table shrinks again. That of a {@link HashMap} stays as large as it ever was, in each of many queues. */
+/**
+ * A hash map that shrinks its table when entries are removed. A {@link HashMap} never shrinks, which wastes memory when
+ * there are many queues.
+ */
 final class ShrinkingMap<K, V> {
-    /** Of a map with its smallest table, without entries. */
+    /** The heap size of a map with the smallest table, excluding its entries. */
     static final int HEAP_BYTES = 128;
 
-    /** A table for so many is not worth replacing. */
+    /** A map that never had more entries than this is not worth shrinking. */
     private static final int SMALL = 32;
 
-    /** Null while it is empty, as it is in most queues. */
+    /** Null while the map is empty, which is the case in most queues. */
     private Map<K, V> map;
 
     private int sizeMax;
 
-    /** Null where there is none. */
+    /** Returns the value for the key, or null if there is none. */
     V get(K key) {
         return map == null ? null : map.get(key);
     }

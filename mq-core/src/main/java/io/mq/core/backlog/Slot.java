@@ -10,14 +10,21 @@ import io.mq.core.message.Unpacker;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A message that its queue is not done with. Status, time, hold and notes are changed through {@link Slots}, which counts them. */
+/**
+ * The mutable state of an unsettled or dead message in a queue. Change the status, time, hold and notes only through
+ * {@link Slots}, which keeps counts of them.
+ */
 final class Slot {
     static final long NO_KEY = 0;
 
-    /** With its place in a page. */
+    /** The heap size of a slot, including its entry in a page. */
     static final int HEAP_BYTES = 76;
 
-    /** @param company how many messages its member held once it had got these */
+    /**
+     * The lease on a message.
+     *
+     * @param company the total number of messages that the member held right after this lease was granted
+     */
     record Hold(Lease lease, int company) {
         int heapBytes() {
             return 104 + lease.consumerId().length();
@@ -29,21 +36,21 @@ final class Slot {
     final long appendedAt;
     int bytes;
 
-    /** Those that have failed. */
+    /** The number of failed delivery attempts. */
     int attempts;
 
     Status status = Status.BLOCKED;
 
-    /** Until when it is leased or delayed; since when it is parked or dead. */
+    /** The end of the lease or delay, or the time when the message was parked or became dead. */
     long time;
 
-    /** Under which it is leased, or was until the lease expired; null otherwise. */
+    /** The current lease, or the last lease if that expired. Null otherwise. */
     Hold hold;
 
-    /** Null for none. */
+    /** Null if the message has no notes. */
     CompactNotes compactNotes;
 
-    /** Null for the last of its key. */
+    /** The next slot with the same key, or null if there is none. */
     Slot nextOfKey;
 
     Slot(long offset, long key, long appendedAt, int bytes) {
@@ -65,7 +72,7 @@ final class Slot {
         return compactNotes != null && compactNotes.common.isSelected();
     }
 
-    /** When time alone changes it. */
+    /** Returns the time at which the message's lease, delay or TTL runs out. */
     long dueAt() {
         return switch (status) {
             case LEASED -> time;
@@ -75,7 +82,7 @@ final class Slot {
         };
     }
 
-    /** Where its record is. */
+    /** Returns the location of the message's current record: a copy, the dead letter or the original. */
     Place content(PartitionId partition) {
         Notes notes = notes();
         return notes.copy()
@@ -87,7 +94,11 @@ final class Slot {
         return attempts > 0 && attempts + 1 >= retries.maxAttempts();
     }
 
-    /** Any message of an expired lease may have ended its consumer, so each goes into half as much company, and at last into none. */
+    /**
+     * Returns the maximum number of messages that a consumer may hold along with this message, itself included. Any
+     * message of an expired lease may have crashed its consumer. To isolate a poison message, the limit halves with
+     * each expiry, and is 1 on the last attempt.
+     */
     int heldMax(RetryPolicy retries) {
         if (hold == null) {
             return Integer.MAX_VALUE;
@@ -95,7 +106,7 @@ final class Slot {
         return isAtLastRetry(retries) ? 1 : Math.max(1, hold.company / 2);
     }
 
-    /** Writes what differs from the slot before it in its page. */
+    /** Serializes the slot, delta-encoded against the previous slot in its page. */
     void pack(Packer out, Slot before) {
         out.add(offset - before.offset)
                 .add(key)
@@ -115,7 +126,7 @@ final class Slot {
         out.addOptional(Optional.ofNullable(compactNotes), own -> own.expand().pack(out));
     }
 
-    /** Reads a slot and adds it to its queue's. */
+    /** Deserializes a slot and adds it to {@code slots}. */
     static Slot unpack(Unpacker in, Slot before, Slots slots) {
         Slot slot =
                 new Slot(before.offset + in.nextLong(), in.nextLong(), before.appendedAt + in.nextLong(), in.nextInt());

@@ -17,16 +17,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The slots of a queue by offset, in pages. A checkpoint writes the pages that have changed, and a search by status or time passes
- * over those that have nothing for it, so that no index needs an object for each message.
+ * The slots of a queue, ordered by offset and grouped into pages. A checkpoint writes only the changed pages. A search
+ * by status or due time skips pages without a match, so no per-message index is needed.
  */
 final class Slots {
     private static final int PAGE_OFFSETS = 1024;
 
-    /** With its entry among the changed pages. */
+    /** The heap size of an empty page, including its entry in {@link #changed}. */
     static final int PAGE_HEAP_BYTES = 300;
 
-    /** Of a slot in a checkpoint's page, and again of its notes without their reason. */
+    /** The estimated serialized size of a slot. The same estimate is used for its notes, excluding the reason. */
     private static final int PACKED_BYTES = 24;
 
     private static final int STATUSES = Status.values().length;
@@ -36,13 +36,13 @@ final class Slots {
     private final Set<Long> changed = new TreeSet<>();
     private final int[] counts = new int[STATUSES];
 
-    /** By status: no slot below this offset has it. */
+    /** For each status, a lower bound on the offsets of the slots with that status. */
     private final long[] floors = new long[STATUSES];
 
-    /** No slot is due before. */
+    /** No slot is due before this time. */
     private long nextDue = Expiry.NEVER;
 
-    /** The page that was used last, which is mostly the next one, too; may be null. */
+    /** Caches the most recently used page, which the next access usually needs too. May be null. */
     private Page recent;
 
     private final SharedValues<Slot.Hold> holds = new SharedValues<>(Slot.Hold::heapBytes);
@@ -60,16 +60,16 @@ final class Slots {
         final long number;
         long nextDue = Expiry.NEVER;
 
-        /** Whether it is among {@link Slots#changed}. */
+        /** Whether this page is in {@link Slots#changed}. */
         boolean isChanged;
 
         Page(long number) {
             this.number = number;
         }
 
-        /** Of the first slot at or after an offset. */
+        /** Returns the index of the first slot at or after an offset. */
         int indexOf(long offset) {
-            // Where nothing has been settled out of turn, there are no gaps to search through.
+            // Fast path: if messages were settled in order, the page has no gaps and the index can be computed.
             long guess = slots.isEmpty() ? -1 : offset - slots.get(0).offset;
             if (guess >= 0 && guess < slots.size() && slots.get((int) guess).offset == offset) {
                 return (int) guess;
@@ -152,9 +152,10 @@ final class Slots {
     }
 
     /**
-     * Only together with another change of the slot, which has its page written.
+     * Sets the lease of a slot. This does not mark the page as changed, so the caller must also make another change to
+     * the slot.
      *
-     * @param hold null for none
+     * @param hold the lease, or null to clear it
      */
     void hold(Slot slot, Slot.Hold hold) {
         if (slot.hold != null) {
@@ -189,7 +190,7 @@ final class Slots {
         return recent;
     }
 
-    /** Null where there is none. */
+    /** Returns the slot at an offset, or null if there is none. */
     Slot find(long offset) {
         Page page = pageOf(offset);
         if (page == null) {
@@ -199,14 +200,14 @@ final class Slots {
         return index < page.slots.size() && page.slots.get(index).offset == offset ? page.slots.get(index) : null;
     }
 
-    /** Null where none has this status. */
+    /** Returns the first slot with the given status, or null if there is none. */
     Slot first(Status status) {
         Slot first = count(status) == 0 ? null : next(status, 0);
         floors[status.ordinal()] = first == null ? Long.MAX_VALUE : first.offset;
         return first;
     }
 
-    /** The first of a status at or after an offset; null where there is none. */
+    /** Returns the first slot with the given status at or after an offset, or null if there is none. */
     Slot next(Status status, long offset) {
         long from = Math.max(offset, floors[status.ordinal()]);
         Slot right = find(from);
@@ -230,7 +231,7 @@ final class Slots {
         return Stream.iterate(next(status, offset), Objects::nonNull, slot -> next(status, slot.offset + 1));
     }
 
-    /** Those of any status at or after an offset. */
+    /** Returns all slots at or after an offset. */
     Stream<Slot> from(long offset) {
         return pages.tailMap(offset / PAGE_OFFSETS).values().stream()
                 .flatMap(page -> page.slots.subList(page.indexOf(offset), page.slots.size()).stream());
@@ -244,7 +245,9 @@ final class Slots {
         return nextDue <= now;
     }
 
-    /** Those that are due, by offset. The caller has to change or remove each, or it is not found again. */
+    /**
+     * Returns the due slots in offset order. The caller must change or remove each slot, or later calls may miss it.
+     */
     List<Slot> takeDue(long now) {
         List<Slot> due = new ArrayList<>();
         nextDue = Expiry.NEVER;
@@ -272,7 +275,10 @@ final class Slots {
         return counts[status.ordinal()];
     }
 
-    /** Each slot may get notes, have the brake remember its key, and, if it is dead, have its key open again. */
+    /**
+     * Returns the heap usage of the slots. The peak assumes that every slot gains notes, that the circuit breaker
+     * tracks as many keys as it can, and that every dead message is redriven and needs an entry for its key again.
+     */
     Footprint footprint() {
         long used = (long) size * Slot.HEAP_BYTES
                 + notesBytes
@@ -283,7 +289,7 @@ final class Slots {
         long growth = (long) (size - withNotes) * CompactNotes.HEAP_BYTES
                 + (long) Math.min(size, Brake.KEYS) * Brake.KEY_HEAP_BYTES
                 + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
-        // A page repeats a shared reason for each slot.
+        // A serialized page repeats a shared reason for each slot.
         long packedReasons = 2 * reasonChars;
         return new Footprint(
                 used,
@@ -296,7 +302,7 @@ final class Slots {
         return reasonChars;
     }
 
-    /** The pages that have changed since the last call, by number; empty for one that is gone. */
+    /** Returns the pages that have changed since the last call, by page number. A deleted page maps to empty. */
     Map<Long, Optional<ByteBuffer>> takeChanges() {
         Map<Long, Optional<ByteBuffer>> taken = new HashMap<>();
         for (long number : changed) {
@@ -311,7 +317,7 @@ final class Slots {
         return taken;
     }
 
-    /** All that a checkpoint may have. */
+    /** Returns the numbers of all pages that a checkpoint may contain, including pages deleted since then. */
     Stream<Long> pageNumbers() {
         return Stream.concat(pages.keySet().stream(), changed.stream());
     }

@@ -2,14 +2,14 @@ package io.mq.core.backlog;
 
 import io.mq.core.message.DeliveryState;
 
-/** Where a message stands that its queue is not done with. Stored by position: a new constant comes last. */
+/** The status of an unsettled or dead message in a queue. Stored by ordinal, so add new constants at the end. */
 public enum Status {
     READY(DeliveryState.READY),
     LEASED(DeliveryState.LEASED),
     DELAYED(DeliveryState.DELAYED),
     BLOCKED(DeliveryState.BLOCKED),
     PARKED(DeliveryState.PARKED),
-    /** Dead, and not among the dead letters yet. */
+    /** Dead, but not yet copied to the dead-letter topic. */
     UNBURIED(DeliveryState.DEAD),
     BURIED(DeliveryState.DEAD);
 
@@ -27,12 +27,15 @@ public enum Status {
         return shown == DeliveryState.DEAD;
     }
 
-    /** Whether it stays so until somebody steps in. */
+    /** Returns whether a message keeps this status until an operator intervenes. */
     public boolean isSetAside() {
         return this == PARKED || isDead();
     }
 
-    /** Not before it is buried: the dead letter is to have the original. */
+    /**
+     * Returns whether the message may be edited. A dead message must be dead-lettered first, so that the dead letter
+     * holds the original content.
+     */
     public boolean isEditable() {
         return this == PARKED || this == BURIED;
     }

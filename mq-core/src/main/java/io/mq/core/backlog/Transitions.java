@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What leases, verdicts and time do to the messages of a queue. */
+/** Applies leases, settlements and timeouts to the messages of a queue. */
 final class Transitions {
-    /** Reasons are dropped while a queue has so many characters of them. Whoever proposes bounds those of all queues. */
+    /**
+     * New failure reasons are dropped once a queue stores this many characters of them. The node that proposes a
+     * command enforces a separate limit across all queues.
+     */
     private static final int REASON_CHARS_MAX = 1 << 20;
 
     private final Slots slots;
@@ -54,7 +57,7 @@ final class Transitions {
         job.take(now).forEach(this::revive);
         while (slots.mayBeDue(now)) {
             for (Slot slot : slots.takeDue(now)) {
-                // An earlier message of its key may have taken its lease along.
+                // Check again: the expiry of an earlier message with the same key may have revoked this slot's lease.
                 if (slot.dueAt() <= now) {
                     timeOut(slot, now, retries);
                 }
@@ -79,7 +82,10 @@ final class Transitions {
                 : Optional.empty();
     }
 
-    /** Work that was done late is not done again: an expired lease acks until the message is leased anew. */
+    /**
+     * Returns whether a settlement is valid for the slot. An expired lease can still ack until the message is leased
+     * again, so that work that finished late is not repeated.
+     */
     private static boolean applies(Verdict verdict, Slot slot) {
         boolean isNewest = slot.hold != null && slot.hold.lease().id() == verdict.leaseId();
         return switch (verdict.verb()) {
@@ -143,7 +149,7 @@ final class Transitions {
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
-        // Retries leave room for the reasons of dead letters, which matter more.
+        // Retried messages have a lower limit, to leave space for the more important reasons of permanent failures.
         boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
         slots.note(slot, slot.notes().failed(cause, hasRoom ? reason : ""));
         return status.shown();
@@ -156,7 +162,7 @@ final class Transitions {
         return slot.status.shown();
     }
 
-    /** Gives it all of its attempts again. */
+    /** Returns a dead or parked message to the queue and resets its attempts. */
     DeliveryState revive(Slot slot) {
         release(slot);
         slot.attempts = 0;

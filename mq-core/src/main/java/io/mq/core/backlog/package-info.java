@@ -1,5 +1,6 @@
 /**
- * What a queue group has yet to do in one partition, and the rules by which commands change that. Nothing here asks a clock, a disk or
- * a setting. Replicas and replays have to agree, so a rule that changes needs a new command type.
+ * The state of a queue group in one partition, and the rules by which commands change that state. This code is
+ * deterministic: it reads no clock, disk or configuration. Replicas and replays must reach the same state, so changing
+ * a rule requires a new command type.
  */
 package io.mq.core.backlog;

@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Who sleeps until a partition grows. Only a reader that has read everything is here, so a partition's growth costs
- * nothing for readers that are slow, stuck or elsewhere.
+ * The readers that are waiting for new messages in a partition. Only readers that have reached the log end register
+ * here, so slow or stalled readers add no cost to an append.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class AppendWaiters {
 
     private final Map<PartitionId, Set<Runnable>> waiters = new ConcurrentHashMap<>();
 
     /**
-     * Has {@code waiter} run once, at the partition's next growth, on the thread that reports it. The caller must look
-     * at the partition's end again afterwards: it may have grown before this call took effect.
+     * Runs {@code waiter} once after the partition's next append, on the thread that reports the append. The caller
+     * must check the log end again after this call, because an append may have happened just before the registration.
      */
     public void add(PartitionId partition, Runnable waiter) {
         waiters.compute(partition, (p, present) -> {
@@ -42,7 +42,7 @@ public final class AppendWaiters {
         }
     }
 
-    /** How many partitions are waited for; for tests. */
+    /** Returns the number of partitions that have waiters. For tests. */
     int partitions() {
         return waiters.size();
     }

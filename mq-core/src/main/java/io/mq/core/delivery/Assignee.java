@@ -1,6 +1,9 @@
 package io.mq.core.delivery;
 
-/** A subscriber that is told which partitions it has, and is sent their messages by {@linkplain Feed feeds}. */
+/**
+ * A subscriber that receives only partition assignments. It gets the messages through separate
+ * {@linkplain Feed fetch sessions}.
+ */
 public interface Assignee extends Subscriber {
 
     @Override

@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which member of a group reads which partition. Shares differ by one at the most, and no partition moves that could
- * stay: each member keeps what it has up to its share, and only the rest is dealt out.
+ * A sticky, balanced partition assignor. The members' partition counts differ by at most one. Each member keeps its
+ * current partitions up to its share, and only the remaining partitions are reassigned.
  */
 final class Assignment {
 
     private Assignment() {}
 
     /**
-     * Computes the owners; a pure function.
+     * Computes the new owner of each partition. This is a pure function.
      *
-     * @param members in the order in which they joined; the first ones get the larger shares
-     * @param partitions how many there are, numbered from 0
-     * @param present the present owners; those that are no members own nothing
-     * @return an owner for each partition; empty where there is no member
+     * @param members the members in join order; earlier members get the larger shares
+     * @param partitions the number of partitions
+     * @param present the current owners; owners that are not in {@code members} are ignored
+     * @return the owner of each partition, or an empty map if there are no members
      */
     static <M> Map<Integer, M> balance(List<M> members, int partitions, Map<Integer, M> present) {
         Map<Integer, M> owners = new TreeMap<>();
@@ -46,7 +46,7 @@ final class Assignment {
         return owners;
     }
 
-    /** The partitions of each owner, in ascending order. */
+    /** Returns the partitions of each owner, in ascending order. */
     static <M> Map<M, List<Integer>> byOwner(Map<Integer, M> owners, int partitions) {
         Map<M, List<Integer>> held = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {

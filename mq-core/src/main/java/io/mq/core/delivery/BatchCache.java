@@ -25,45 +25,52 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * Reads a log for those who take a few messages at a time. A batch can only be checked, decrypted and decompressed as a
- * whole, so a large one is split into small plain batches, called pieces, and those after the wanted offset are cached.
+ * Reads a log for readers that consume a few messages at a time. A batch can only be verified, decrypted and
+ * decompressed as a whole. A large batch is therefore split into small plain batches, called pieces, and the pieces
+ * from the requested offset on are cached.
  *
- * <p>The cache has three tiers by a piece's distance from the wanted offset, and each evicts its oldest pieces. So a few
- * readers find 2 MiB ahead of them, while many readers displace only each other's distant pieces.
+ * <p>The cache has three tiers, chosen by a piece's distance from the requested offset. Each tier evicts its oldest
+ * pieces. With few readers, each has 2 MiB cached ahead. With many readers, only the distant pieces are evicted early.
  *
- * <p>Safe for use by any thread; waits for the disk.
+ * <p>Thread-safe. Reads may block on the disk.
  */
 public final class BatchCache {
 
-    /** A piece ends before this is exceeded; one record always fits. */
+    /** The maximum size of a piece, unless a single record is larger. */
     private static final int PIECE_BYTES = 32 << 10;
 
-    /** A batch up to this size, decompressed, is cheap enough to read again. */
+    /** A batch up to this decompressed size is not split, because it is cheap to read again. */
     private static final int SMALL_BYTES_MAX = 128 << 10;
 
-    /** What the batches of one read may decompress to, unless the caller asks for more or the first one is larger. */
+    /**
+     * The maximum decompressed size of the batches in one read, unless the caller asks for more or the first batch is
+     * larger.
+     */
     private static final int DECOMPRESSED_BYTES_MAX = 512 << 10;
 
-    /** Larger batches are split one at a time, because each takes its size twice until it is done. */
+    /** Batches above this size are split one at a time, because splitting needs twice the batch's size in memory. */
     private static final int CONCURRENT_BYTES_MAX = 1 << 20;
 
-    /** Half of what one split caches, because records differ in size. */
+    /** How far back a backward reader loads. This is half of what one split caches, because record sizes vary. */
     private static final int BACKWARD_BYTES = 1 << 20;
 
-    /** Of the objects that hold a piece here. */
+    /** The heap overhead of one cached piece. */
     private static final int PIECE_HEAP_BYTES = 200;
 
     private final SliceOpener opener;
     private final MemoryAccount account;
     private final Object splittingLock = new Object();
 
-    /** Guarded by {@code this}, as is the content of the tiers. By their first records. */
+    /**
+     * The cached pieces, keyed by the location of their first record. This map and the tiers are guarded by
+     * {@code this}.
+     */
     private final NavigableMap<Place, Piece> pieces =
             new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
     private final List<Tier> tiers = List.of(new Tier(PIECE_BYTES / 2), new Tier(256 << 10), new Tier(2 << 20));
 
-    /** @param storedBase the base offset of the stored batch */
+    /** @param storedBase the base offset of the stored batch that the piece was split from */
     private record Piece(Place first, long storedBase, RecordBatch batch) {
         long heapBytes() {
             return PIECE_HEAP_BYTES + batch.sizeInBytes();
@@ -71,7 +78,7 @@ public final class BatchCache {
     }
 
     private static final class Tier {
-        /** Its pieces begin less than so many bytes after the wanted record. */
+        /** This tier holds pieces that begin less than this many bytes after the requested record. */
         final int distance;
 
         final Deque<Piece> oldestFirst = new ArrayDeque<>();
@@ -82,22 +89,22 @@ public final class BatchCache {
         }
     }
 
-    /** @param account its limit is the size of the cache */
+    /** @param account the memory account whose limit is the cache size */
     public BatchCache(SliceOpener opener, MemoryAccount account) {
         this.opener = opener;
         this.account = account;
     }
 
-    /** As {@link SegmentLog#read(LogCursor, int)}, but returns a piece in place of a large batch. */
+    /** Like {@link SegmentLog#read(LogCursor, int)}, but returns a piece instead of a large batch. */
     public LogSlice read(PartitionId partition, SegmentLog log, LogCursor cursor, int bytesMax)
             throws IOException, OffsetOutOfRangeException {
         return read(partition, log, cursor, bytesMax, ByteBuffer::allocate, false);
     }
 
     /**
-     * The same, into a buffer of the caller's.
+     * Reads into a buffer from {@code buffers}, and returns a piece instead of a large batch.
      *
-     * @param prefersWhole whether a large batch stays as it is stored if the cursor is at its first record
+     * @param prefersWhole if true, a large batch is returned unsplit when the cursor is at its first record
      */
     public LogSlice read(
             PartitionId partition,
@@ -132,12 +139,15 @@ public final class BatchCache {
         }
     }
 
-    /** The piece that has an offset, if it is cached. Never waits for the disk. */
+    /** Returns the cached piece that contains an offset, if there is one. Never blocks on the disk. */
     public Optional<LogSlice> findPiece(PartitionId partition, long offset) {
         return find(new Place(partition, offset)).map(piece -> sliceOf(piece.batch));
     }
 
-    /** For a reader that goes backward: if an offset is inside this batch, and that is large, caches what comes before it. */
+    /**
+     * Prefetches for a backward reader. If the batch is large and contains the offset, caches the records before that
+     * offset.
+     */
     public void loadBefore(PartitionId partition, SegmentLog log, RecordBatch stored, long offset)
             throws IOException, OffsetOutOfRangeException {
         if (stored.uncompressedSize() > SMALL_BYTES_MAX
@@ -148,7 +158,7 @@ public final class BatchCache {
         }
     }
 
-    /** The batches of a slice before its first large one, as far as one turn of a thread may decompress them. */
+    /** Returns the leading small batches of a slice, limited to the amount that one read may decompress. */
     static LogSlice smallBatchesOf(LogSlice slice, int bytesMax) {
         long rest = Math.max(bytesMax, DECOMPRESSED_BYTES_MAX);
         int count = 0;
@@ -162,7 +172,7 @@ public final class BatchCache {
         return slice.first(count);
     }
 
-    /** Caches pieces from the wanted record on, and returns the first. */
+    /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
     private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
         RecordBatch batch = opener.open(wanted.log(), log, stored, ByteBuffer::allocate)
                 .batches()
@@ -171,7 +181,7 @@ public final class BatchCache {
         try {
             records = batch.records();
         } catch (InvalidBatchException e) {
-            // The caller finds the same, reports it, and goes on after the batch.
+            // The caller will hit the same error, report it and skip the batch.
             return stored;
         }
         RecordBatch first = null;
@@ -196,7 +206,7 @@ public final class BatchCache {
         return sliceOf(first);
     }
 
-    /** A piece is in no segment, so a cursor that moves by this slice keeps no position. */
+    /** Wraps a piece in a slice. The slice has no file position, because a piece is not stored in any segment. */
     private static LogSlice sliceOf(RecordBatch piece) {
         return new LogSlice(-1, 0, List.of(piece), piece.bytes());
     }

@@ -13,22 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes out of stored batches what a sieve does not admit. The records of a batch have consecutive offsets, so each run
- * of admitted ones becomes a batch of its own. A batch that loses nothing stays as it is stored.
+ * Removes filtered and expired records from stored batches. The records of a batch must have consecutive offsets, so
+ * each run of remaining records becomes a new batch. A batch that loses no records is left unchanged.
  *
- * <p>Without a filter or a time to live of the topic, a batch is not read where its log knows that none of its records expires.
+ * <p>If there is neither a filter nor a topic TTL, batches that the log knows to have no TTL headers are not decoded.
  *
- * <p>For one slice and one thread.
+ * <p>An instance processes one slice, on one thread.
  */
 public final class BatchCutter {
 
-    /** How many bytes of records are looked into before others get the thread; a larger batch is looked into whole. */
+    /** The number of record bytes examined before the thread is yielded. A larger batch is still examined in full. */
     static final int EXAMINED_BYTES_MAX = 256 << 10;
 
-    /** The same for a search for times to live, which decodes no other records. */
+    /** Like {@link #EXAMINED_BYTES_MAX}, for the cheaper scan that looks only for TTL headers. */
     private static final int SEARCHED_BYTES_MAX = 4 << 20;
 
-    /** Compressing a shorter run again costs more than it saves. */
+    /** A run of records below this size is left uncompressed, because recompressing it costs more than it saves. */
     private static final int COMPRESSED_BYTES_MIN = 4 << 10;
 
     private final Sieve sieve;
@@ -43,13 +43,15 @@ public final class BatchCutter {
     private long examinedBytes;
 
     /**
-     * @param slice what is left, perhaps nothing
-     * @param nextOffset where to go on once all of that is sent
-     * @param isSifted false where the batches were passed on unread
+     * The result of filtering a slice.
+     *
+     * @param slice the remaining batches, possibly none
+     * @param nextOffset the offset at which to continue after the whole slice has been sent
+     * @param isSifted false if the batches were returned without evaluating their records
      */
     public record Cut(LogSlice slice, long nextOffset, boolean isSifted) {}
 
-    /** @param bytesMax the result ends before this is exceeded; one batch always fits */
+    /** @param bytesMax the maximum size of the result, unless its first batch is larger */
     public BatchCutter(
             Sieve sieve,
             PartitionId partition,
@@ -65,7 +67,7 @@ public final class BatchCutter {
         this.batchesMax = batchesMax;
     }
 
-    /** @param opened not empty */
+    /** @param opened the decrypted batches to filter; must not be empty */
     public Cut cut(LogSlice opened, long fromOffset) {
         LogSlice untouched = sieve.isFine() ? opened.first(0) : withoutTtlAtStart(opened);
         if (!untouched.isEmpty()) {
@@ -87,7 +89,10 @@ public final class BatchCutter {
         return new Cut(opened.opened(kept, bytes.flip()), next, true);
     }
 
-    /** Whether a slice can be passed on without reading any of its records, unless the sieve is fine. */
+    /**
+     * Returns whether the slice is known to have no TTL headers. Without a filter or a topic TTL, such a slice can be
+     * sent without decoding its records.
+     */
     static boolean isKnownWithoutTtl(OffsetRanges withoutTtl, LogSlice slice) {
         return slice.isEmpty() || withoutTtl.contains(slice.batches().get(0).baseOffset(), slice.nextOffset());
     }
@@ -117,9 +122,9 @@ public final class BatchCutter {
         return true;
     }
 
-    /** @return false where there was no room for all that is admitted */
+    /** Adds the batch's matching records to the result. Returns false if they did not all fit. */
     private boolean sift(RecordBatch batch, long fromOffset) {
-        // The first batch has been searched already.
+        // The first batch was already scanned for TTL headers.
         boolean isFirst = examinedBytes == 0;
         if (!sieve.isFine() && !isFirst && isWithoutTtl(batch)) {
             return tryKeep(batch);

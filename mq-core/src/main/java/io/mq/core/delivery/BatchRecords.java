@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.List;
 
-/** The records of stored batches, for those who want messages. */
+/** Splits stored batches into records, for readers that need individual messages. */
 public final class BatchRecords {
 
     private static final Logger LOG = System.getLogger(BatchRecords.class.getName());
@@ -19,8 +19,8 @@ public final class BatchRecords {
     private BatchRecords() {}
 
     /**
-     * Each record's bytes. None where the producer has compressed something else: the checksum is right, but there is
-     * nothing to deliver, now or ever, and the offsets are passed over.
+     * Returns the encoded records of a batch. Returns an empty list if the producer sent malformed data with a valid
+     * checksum. Such a batch can never be delivered, so its offsets are skipped.
      */
     static List<ByteBuffer> asStored(Topic topic, PartitionId partition, RecordBatch batch) {
         try {
@@ -31,10 +31,13 @@ public final class BatchRecords {
         }
     }
 
-    /** As {@link #asStored}, for callers that decode the records: each {@linkplain RecordCodec#withBoundedHeaders with bounded headers}. */
+    /**
+     * Like {@link #asStored}, but with {@linkplain RecordCodec#withBoundedHeaders bounded headers}. For callers that
+     * decode the records.
+     */
     public static List<ByteBuffer> of(Topic topic, PartitionId partition, RecordBatch batch) {
         List<ByteBuffer> records = asStored(topic, partition, batch);
-        // A view, because a batch may have millions of records.
+        // Return a lazy view, because a batch may have millions of records.
         return new AbstractList<>() {
             @Override
             public ByteBuffer get(int number) {
@@ -48,7 +51,10 @@ public final class BatchRecords {
         };
     }
 
-    /** Says that offsets are passed over, from the first to the last: nobody will ever read what their producer sent. */
+    /**
+     * Logs that the offsets from {@code first} to {@code last}, inclusive, are skipped because the producer's data is
+     * malformed.
+     */
     public static void unreadable(
             Topic topic, PartitionId partition, long first, long last, InvalidBatchException reason) {
         LOG.log(

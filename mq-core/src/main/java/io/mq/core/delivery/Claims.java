@@ -9,29 +9,35 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The partitions that members had when they lost their group's home. A new home leaves each with its reader, and hands out none
- * for a moment, in which the other members may come with theirs.
+ * The partitions that rejoining members were reading when they lost their group coordinator. The new coordinator leaves
+ * each partition with its reader, and briefly delays new assignments so that the other members can rejoin too.
  *
- * <p>Not thread-safe; {@link ConsumerGroups} guards it.
+ * <p>Not thread-safe; guarded by {@link ConsumerGroups}.
  */
 final class Claims {
 
-    /** Members learn of a new home at about the same time: one that has not come so long after the last other is gone. */
+    /**
+     * The coordinator stops waiting for members when none has rejoined for this long. All members discover a new
+     * coordinator at about the same time.
+     */
     static final Duration WAIT = Duration.ofSeconds(2);
 
-    /** Thousands of members take their time to come, but the partitions of one that is gone must not rest for ever. */
+    /**
+     * The maximum total wait. Thousands of members can take long to rejoin, but the partitions of a dead member must be
+     * reassigned eventually.
+     */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     record Claim(GroupMember member, long generation) {}
 
     private final Map<Integer, Claim> byPartition = new HashMap<>();
 
-    /** Partitions that nobody has claimed while members are waited for. */
+    /** The partitions that no member has claimed yet during the wait. */
     private final Set<Integer> awaited = new HashSet<>();
 
     private long waitEndNanos;
 
-    /** The first member that comes back has others waited for. */
+    /** Starts waiting for claims on all partitions. Called when the first member rejoins. */
     void awaitAll(int partitions, long nowNanos) {
         IntStream.range(0, partitions).forEach(awaited::add);
         waitEndNanos = nowNanos + WAIT_MAX.toNanos();
@@ -49,7 +55,7 @@ final class Claims {
         return byPartition.containsKey(partition);
     }
 
-    /** A claim counts once. */
+    /** Removes and returns the claim on a partition. */
     Optional<Claim> take(int partition) {
         return Optional.ofNullable(byPartition.remove(partition));
     }
@@ -63,8 +69,10 @@ final class Claims {
     }
 
     /**
-     * @param lastRejoinNanos when a member of any group last came back to this node
-     * @return whether the wait has ended by this
+     * Stops waiting for members if a timeout has passed.
+     *
+     * @param lastRejoinNanos the last time that a member of any group rejoined at this node
+     * @return whether this call ended the wait
      */
     boolean endWaitIfDue(long nowNanos, long lastRejoinNanos) {
         boolean isDue = areAwaited() && (nowNanos - lastRejoinNanos >= WAIT.toNanos() || nowNanos - waitEndNanos >= 0);

@@ -13,44 +13,49 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The members of one consumer group in one topic and who of them reads what. A partition changes hands in two steps:
- * its owner is told to give it up and goes on with the others; when it has sent its last message of it, and not before,
- * the next owner begins where the group has committed. A partition has no owner before the group has an offset in it.
+ * The members and partition assignment of one consumer group in one topic. A partition moves in two steps. First it is
+ * revoked from its owner, which keeps reading its other partitions. Only after the last message has been sent to that
+ * owner does the next owner start, at the committed offset. A partition is not assigned until the group has an offset
+ * in it.
  *
- * <p>Not thread-safe; {@link ConsumerGroups} guards it.
+ * <p>Not thread-safe; guarded by {@link ConsumerGroups}.
  */
 final class ConsumerGroup {
 
-    /** Opens a member's reader of a partition at the group's committed offset. */
+    /** Opens a partition reader for a member at the group's committed offset. */
     interface ReaderOpener {
         Subscription.ReaderFactory opening(
                 Topic topic, PartitionId partition, String group, DeliveryAttempts attempts, long generation);
     }
 
-    /** What a group has done for it by who guards it. */
+    /** The services that a group needs from the object that holds its lock. */
     interface Guard {
 
-        /** A member has stopped reading a partition; to be answered by {@link #release}. */
+        /** Reports that a member has stopped reading a partition. The implementation must call {@link #release}. */
         void released(ConsumerGroup group, GroupMember member, int partition);
 
         /**
-         * A member is to read a partition; to be answered by {@link #granted} or {@link #endUngranted}.
+         * Stores a new generation for a partition that is being assigned. The implementation must then call
+         * {@link #granted} or {@link #endUngranted}.
          *
-         * @param after the partition's generation before; 0 for none that is known
+         * @param after the partition's previous generation, or 0 if unknown
          */
         void assign(ConsumerGroup group, Grant grant, long after);
 
-        /** The latest generation in a partition's log. */
+        /** Returns the latest stored generation of a partition. */
         long generation(ConsumerGroup group, int partition);
 
-        /** The group may have no offset in some partition; to be answered by {@link #begun}. */
+        /**
+         * Stores start offsets in the partitions where the group has none. The implementation must then call
+         * {@link #begun}.
+         */
         void begin(ConsumerGroup group, StartPosition start);
     }
 
     /**
-     * A partition for a member.
+     * The assignment of a partition to a member.
      *
-     * @param number no other grant of the group has it
+     * @param number a sequence number that is unique within the group
      */
     record Grant(GroupMember member, int partition, long number) {}
 
@@ -61,34 +66,39 @@ final class ConsumerGroup {
 
     private Topic topic;
 
-    /** Partitions in which the group is known to have an offset; empty while it has no members, as they may be deleted. */
+    /**
+     * The partitions in which the group is known to have an offset. Cleared when the last member leaves, because the
+     * offsets can then be deleted.
+     */
     private final Set<Integer> begun = new HashSet<>();
 
-    /** How many of the topic's partitions the group has been asked to begin, or has begun. */
+    /** The number of partitions for which start offsets have been requested or stored. */
     private int beginning;
 
-    /** In the order in which they joined. */
+    /** The members in join order. */
     private final List<GroupMember> members = new ArrayList<>();
 
-    /** Who may be sending each partition now, or as soon as the partition's log has it. */
+    /** The current owner of each partition, including owners whose assignment is still being stored. */
     private final Map<Integer, GroupMember> owners = new HashMap<>();
 
-    /** The owners that the last rebalance chose. */
+    /** The target assignment that the last rebalance computed. */
     private Map<Integer, GroupMember> wanted = Map.of();
 
-    /** Grants that the partition's log is not known to have. */
+    /** The assignments whose new generation is still being stored, by partition. */
     private final Map<Integer, Grant> granting = new HashMap<>();
 
-    /** How many there have been. */
+    /** The number of assignments made so far. */
     private long grants;
 
-    /** Partitions whose owner has been told to give them up. */
+    /** The partitions that are being revoked from their owners. */
     private final Set<Integer> revoking = new HashSet<>();
 
-    /** Partitions that a seek has moved, until their next owner begins. */
+    /**
+     * The partitions whose current reader is outdated, for example by a seek, and that have not been reassigned yet.
+     */
     private final Set<Integer> moved = new HashSet<>();
 
-    /** The generation of each owner that is in the partition's log. */
+    /** The stored generation of each partition's owner. */
     private final Map<Integer, Long> generations = new HashMap<>();
 
     private final Map<Integer, DeliveryAttempts> attempts = new HashMap<>();
@@ -113,7 +123,7 @@ final class ConsumerGroup {
         return List.copyOf(members);
     }
 
-    /** The members of this name: the present one and fenced ones that have not ended yet. */
+    /** Returns the members with this id: the current member, and any fenced members that have not ended yet. */
     List<GroupMember> named(String memberId) {
         return members.stream().filter(member -> member.id().equals(memberId)).toList();
     }
@@ -122,7 +132,7 @@ final class ConsumerGroup {
         return !members.isEmpty();
     }
 
-    /** The partitions that each member reads; a member without any is missing. */
+    /** Returns the partitions of each member. Members without partitions are omitted. */
     Map<GroupMember, List<Integer>> partitionsByMember() {
         return Assignment.byOwner(owners, topic.partitions());
     }
@@ -133,7 +143,11 @@ final class ConsumerGroup {
         rebalance();
     }
 
-    /** @param held the generation of each partition that the member has gone on reading */
+    /**
+     * Adds a member that lost its previous coordinator.
+     *
+     * @param held the generation of each partition that the member is still reading
+     */
     void rejoin(GroupMember member, Map<Integer, Long> held, long nowNanos) {
         if (members.isEmpty()) {
             claims.awaitAll(topic.partitions(), nowNanos);
@@ -159,7 +173,7 @@ final class ConsumerGroup {
         }
     }
 
-    /** The group has an offset in these partitions. */
+    /** Called when the group's start offsets in these partitions have been stored. */
     void begun(Collection<Integer> partitions) {
         if (hasMembers()) {
             begun.addAll(partitions);
@@ -167,13 +181,13 @@ final class ConsumerGroup {
         }
     }
 
-    /** The group has not got an offset in each partition: who is in it has to come again. */
+    /** Ends all members because the group's start offsets could not be stored. The members must join again. */
     void endUnbegun(BrokerException reason) {
         beginning = 0;
         members.forEach(member -> member.subscription().endLater(reason));
     }
 
-    /** The member sends nothing any more. */
+    /** Removes a member whose subscription has ended, and rebalances. */
     void leave(GroupMember member) {
         members.remove(member);
         claims.withdraw(member);
@@ -192,20 +206,21 @@ final class ConsumerGroup {
         rebalance();
     }
 
-    /** The member sends nothing of this partition any more. */
+    /** Completes a revocation after the member has stopped reading the partition. */
     void release(GroupMember member, int partition) {
         if (owners.get(partition) == member && revoking.remove(partition)) {
             owners.remove(partition);
             if (claims.areAwaited() || claims.has(partition)) {
                 rebalance();
             } else {
-                // One join may move hundreds of partitions, and a rebalance for each would take quadratic time.
+                // Reuse the target assignment. One join may move hundreds of partitions, and a rebalance for each would
+                // take quadratic time.
                 grant(wanted.get(partition), partition);
             }
         }
     }
 
-    /** Whether this is the generation of the partition's present owner, and no seek has moved the group since. */
+    /** Returns whether this generation belongs to the partition's current owner and no seek has happened since. */
     boolean isCurrent(int partition, long generation) {
         return owners.containsKey(partition)
                 && !granting.containsKey(partition)
@@ -213,7 +228,9 @@ final class ConsumerGroup {
                 && !moved.contains(partition);
     }
 
-    /** Has a partition's owner give it up and, unless others are due, begin again where the group has committed. */
+    /**
+     * Revokes a partition so that it is assigned again, usually to the same member, starting at the committed offset.
+     */
     void restart(int partition) {
         GroupMember owner = owners.get(partition);
         if (owner != null) {
@@ -222,7 +239,7 @@ final class ConsumerGroup {
         }
     }
 
-    /** The next offset that the partition's owner will be sent; empty while it changes hands or has no owner. */
+    /** Returns the next offset to be sent to the partition's owner, or empty if it has no owner or is being revoked. */
     OptionalLong position(int partition) {
         GroupMember owner = owners.get(partition);
         return owner == null || revoking.contains(partition)
@@ -254,7 +271,10 @@ final class ConsumerGroup {
         });
     }
 
-    /** Leaves free partitions with who reads them in their latest generation: that takes no word to their logs. */
+    /**
+     * Assigns each unowned partition to the rejoining member that claims its latest generation. No new generation needs
+     * to be stored for this.
+     */
     private void honourClaims() {
         for (int partition : begun) {
             if (!owners.containsKey(partition)) {
@@ -270,7 +290,10 @@ final class ConsumerGroup {
         }
     }
 
-    /** Where a former home has given a partition away, its owner here can neither read nor commit: it has to begin again. */
+    /**
+     * Restarts a partition if a previous coordinator has stored a newer generation. The current owner could otherwise
+     * neither read nor commit.
+     */
     void restartIfOutdated(int partition) {
         if (owners.containsKey(partition)
                 && !granting.containsKey(partition)
@@ -295,7 +318,10 @@ final class ConsumerGroup {
         guard.assign(this, grant, generations.getOrDefault(partition, 0L));
     }
 
-    /** The partition's log has it that this is a new generation; the member may read, unless the group has changed since. */
+    /**
+     * Called when an assignment's new generation has been stored. The member starts reading, unless the assignment was
+     * withdrawn meanwhile.
+     */
     void granted(Grant grant, long generation) {
         int partition = grant.partition();
         if (granting.remove(partition, grant)) {
@@ -310,7 +336,7 @@ final class ConsumerGroup {
         member.subscription().assign(opener.opening(topic, topic.partition(partition), name, counted, generation));
     }
 
-    /** It could not be written down who reads the partition: the member has to come again. */
+    /** Ends a member whose assignment could not be stored. The member must join again. */
     void endUngranted(Grant grant, BrokerException reason) {
         if (grant.equals(granting.get(grant.partition()))) {
             grant.member().subscription().endLater(reason);

@@ -22,10 +22,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The live side of all consumer groups: who is a member and who reads what. Nothing of it survives a restart, and
- * nothing needs to: what a group has committed is state and lives elsewhere.
+ * The in-memory membership and partition assignments of the consumer groups on this node. They do not survive a
+ * restart. Committed offsets are stored separately, in the state machine.
  *
- * <p>Safe for use by any thread. One lock guards everything: memberships change rarely and nothing under the lock waits.
+ * <p>Thread-safe. A single lock is enough, because membership changes are rare and no code blocks while holding it.
  */
 final class ConsumerGroups implements ConsumerGroup.Guard {
 
@@ -36,7 +36,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     private final GroupStarts starts;
     private final GroupAssigner assigner;
 
-    /** How many groups may be remembered; those without members go first. */
+    /** The maximum number of groups in memory. At the limit, a group without members is evicted. */
     private final int groupsMax;
 
     private final int membersMax;
@@ -44,10 +44,12 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     /** Guarded by {@code this}. */
     private final Map<Key, ConsumerGroup> groups = new LinkedHashMap<>();
 
-    /** The same by name, so that describing every group does not take quadratic time. Guarded by {@code this}. */
+    /**
+     * The groups indexed by name, so that describing all groups does not take quadratic time. Guarded by {@code this}.
+     */
     private final Map<String, List<ConsumerGroup>> byName = new HashMap<>();
 
-    /** Guarded by {@code this}, except where it says otherwise. */
+    /** Guarded by {@code this}, except for {@link SeekFences#isRaised}. */
     private final SeekFences fences = new SeekFences();
 
     /** Guarded by {@code this}. */
@@ -69,10 +71,10 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     }
 
     /**
-     * Adds a member. One that is there under the same name is fenced: its subscription ends, its partitions wait for
-     * that, and its place is the new one's.
+     * Adds a member. An existing member with the same id is fenced: its subscription is ended, and its partitions are
+     * reassigned after that. The fenced member does not count towards the member limit.
      *
-     * @throws BrokerException {@link Reason#LIMIT_REACHED}
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if there are too many groups or members
      */
     synchronized void join(String group, Topic topic, GroupMember member, Optional<Duty.Rejoin> rejoin, long nowNanos) {
         Key key = new Key(group, topic.id());
@@ -194,7 +196,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
                 .forEach(group -> group.topicChanged(topic));
     }
 
-    /** A seek has moved the group to an offset of a partition whose end was then {@code end}. */
+    /** Called after a seek moved the group to {@code offset}. {@code end} is the partition's log end at that time. */
     synchronized void moved(String group, PartitionId partition, long offset, long end) {
         fences.raise(group, partition, offset, end);
         ConsumerGroup moved = groups.get(new Key(group, partition.topicId()));
@@ -208,7 +210,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         return state.generation(group.name(), group.topic(), partition);
     }
 
-    /** Some node has begun a generation. */
+    /** Called when any node has stored a new generation for the partition. */
     synchronized void generationBegun(String group, PartitionId partition) {
         ConsumerGroup known = groups.get(new Key(group, partition.topicId()));
         if (known != null) {
@@ -216,21 +218,21 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         }
     }
 
-    /** The group has been deleted. */
+    /** Removes the in-memory state of a deleted group. */
     synchronized void forget(String group) {
         named(group).stream().filter(each -> !each.hasMembers()).toList().forEach(this::remove);
         fences.forgetGroup(group);
     }
 
-    /** @throws BrokerException {@link Reason#COMMIT_FENCED} */
+    /** @throws BrokerException {@link Reason#COMMIT_FENCED} if the commit would undo a seek */
     void requireNotFenced(String group, PartitionId partition, long offset) {
-        // Most commits are of groups that nobody moved, and need not wait for the lock.
+        // Most groups have had no recent seek, so their commits can skip the lock.
         if (fences.isRaised(group, partition)) {
             requireBehindFence(group, partition, offset);
         }
     }
 
-    /** @throws BrokerException {@link Reason#COMMIT_FENCED} where another owner, or a seek, has come in between */
+    /** @throws BrokerException {@link Reason#COMMIT_FENCED} if a reassignment or a seek has ended this generation */
     synchronized void requireCurrent(String group, PartitionId partition, long itsGeneration) {
         ConsumerGroup current = groups.get(new Key(group, partition.topicId()));
         if (current == null || !current.isCurrent(partition.partition(), itsGeneration)) {
@@ -245,7 +247,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         });
     }
 
-    /** Forgets the groups of a topic; its subscriptions are ended by their owner. */
+    /** Removes the groups of a deleted topic. The caller ends their subscriptions. */
     synchronized void topicDeleted(Topic topic) {
         groups.values().stream()
                 .filter(group -> group.topic().id() == topic.id())
@@ -258,7 +260,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         return named(group).stream().anyMatch(ConsumerGroup::hasMembers);
     }
 
-    /** The names of all groups that have members now. */
+    /** Returns the names of all groups that currently have members. */
     synchronized Set<String> names() {
         return groups.values().stream()
                 .filter(ConsumerGroup::hasMembers)
@@ -266,7 +268,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
                 .collect(Collectors.toSet());
     }
 
-    /** The members of a group in all topics. */
+    /** Describes the members of a group across all topics. */
     synchronized List<MemberDescription> describe(String group) {
         List<MemberDescription> descriptions = new ArrayList<>();
         for (ConsumerGroup each : named(group)) {

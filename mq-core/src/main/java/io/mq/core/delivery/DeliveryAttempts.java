@@ -5,29 +5,29 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * How often a group has been sent each message of one partition. An owner is sent one run of offsets, from where the
- * group had committed; so counting takes a few numbers per owner and nothing per message. What is committed is
- * forgotten, and everything with a restart of the node.
+ * Counts how often each message of a partition has been sent to a log group. Each owner of the partition receives one
+ * contiguous offset range, so only one range per owner is stored, and nothing per message. Committed ranges are
+ * dropped, and all counts are lost when the node restarts.
  *
- * <p>Not thread-safe: only the partition's owner, one at a time, uses it.
+ * <p>Not thread-safe: only the partition's current owner uses it.
  */
 public final class DeliveryAttempts {
 
-    /** Owners remembered: beyond it the count of very often redelivered messages stands still. */
+    /** The maximum number of ranges kept. The attempt count of a message stops growing at this limit. */
     private static final int RUNS_MAX = 1000;
 
-    /** Earlier owners' runs, [from, to). */
+    /** The offset ranges that were sent to previous owners. */
     private final Deque<Run> earlier = new ArrayDeque<>();
 
     private long from;
     private long to;
 
-    /** Offsets that one owner was sent, [from, to). */
+    /** The offsets that were sent to one owner. {@code from} is inclusive and {@code to} is exclusive. */
     public record Run(long from, long to) {}
 
     public DeliveryAttempts() {}
 
-    /** Goes on counting from what the group's home knows. */
+    /** Continues counting from the ranges that the group coordinator recorded. */
     DeliveryAttempts(List<Run> runs) {
         earlier.addAll(runs);
     }
@@ -36,7 +36,7 @@ public final class DeliveryAttempts {
         return List.copyOf(earlier);
     }
 
-    /** A new owner begins at an offset that the group has not committed yet. */
+    /** Starts the range of a new owner at the group's first uncommitted offset. */
     void begin(long offset) {
         if (to > from) {
             earlier.addLast(new Run(from, to));
@@ -49,18 +49,18 @@ public final class DeliveryAttempts {
         to = offset;
     }
 
-    /** Counts the delivery of everything up to an offset. */
+    /** Records that all messages before {@code nextOffset} have been sent. */
     void sent(long nextOffset) {
         to = nextOffset;
     }
 
-    /** Counts the delivery of an offset and answers which one it is, from 1 on. */
+    /** Records the delivery of an offset and returns its attempt number, starting at 1. */
     int next(long offset) {
         to = offset + 1;
         return of(offset);
     }
 
-    /** Which delivery of an offset the present owner's is, from 1 on. */
+    /** Returns the attempt number, starting at 1, of delivering an offset to the current owner. */
     int of(long offset) {
         int attempt = 1;
         for (Run run : earlier) {

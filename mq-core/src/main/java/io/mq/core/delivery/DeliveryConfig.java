@@ -6,16 +6,18 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Bounds of delivery.
+ * The limits on subscriptions and consumer groups.
  *
- * @param stallTimeout how long a group member may leave messages waiting before others get its partitions
- * @param subscriptionsMax open subscriptions on this node
- * @param groupsMax groups with members on this node
- * @param groupMembersMax members of one group in one topic
+ * @param stallTimeout how long a group member may accept no messages before its partitions are reassigned
+ * @param subscriptionsMax the maximum number of open subscriptions on this node
+ * @param groupsMax the maximum number of groups with members on this node
+ * @param groupMembersMax the maximum number of members of one group in one topic
  */
 public record DeliveryConfig(Duration stallTimeout, int subscriptionsMax, int groupsMax, int groupMembersMax) {
 
-    /** @throws BrokerException {@link Reason#LIMIT_REACHED} where one more than those that are open is too many */
+    /**
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if {@code open} has already reached the subscription limit
+     */
     public void requireRoom(int open) {
         if (open >= subscriptionsMax) {
             throw BrokerException.of(

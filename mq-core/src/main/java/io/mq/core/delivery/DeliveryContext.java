@@ -12,16 +12,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * What all subscriptions of a node share.
+ * The services that all subscriptions of a node share.
  *
- * @param executor runs subscriptions; its threads wait for the disk and are never interrupted
- * @param clock tells how old messages are
- * @param nanoClock monotonic
- * @param onReadFailed told when stored bytes could not be read or failed their check
- * @param opener of what is stored sealed
- * @param batches reads for those who take a few messages at a time
- * @param readBuffers for what is not read beyond the call that takes it
- * @param openedBuffers the same for what was sealed: it goes from one buffer to another
+ * @param executor runs subscriptions; its threads may block on the disk and are never interrupted
+ * @param clock the wall clock, used to compute the age of messages
+ * @param nanoClock a monotonic clock
+ * @param onReadFailed called when stored data cannot be read or fails its checksum
+ * @param opener decrypts stored batches
+ * @param batches the cache for readers that consume a few messages at a time
+ * @param readBuffers reusable buffers for data that the subscriber does not retain
+ * @param openedBuffers reusable output buffers for decryption, which needs a second buffer
  */
 public record DeliveryContext(
         Executor executor,
@@ -58,9 +58,9 @@ public record DeliveryContext(
     }
 
     /**
-     * Runs what reads the disk.
+     * Runs a task that reads the disk.
      *
-     * @throws BrokerException {@link Reason#SHUTTING_DOWN}
+     * @throws BrokerException {@link Reason#SHUTTING_DOWN} if the executor no longer accepts tasks
      */
     public void execute(Runnable read) {
         try {
@@ -74,7 +74,7 @@ public record DeliveryContext(
         return nanoClock.getAsLong();
     }
 
-    /** Reports that stored messages could not be read, and answers what to tell who asked for them. */
+    /** Reports a failed read of stored messages, and returns the exception to send to the client. */
     public BrokerException unreadable(IOException e) {
         onReadFailed.accept(e);
         Reason reason = e instanceof CorruptFileException ? Reason.CORRUPT_DATA : Reason.INTERNAL;

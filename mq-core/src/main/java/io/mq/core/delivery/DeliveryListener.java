@@ -2,17 +2,17 @@ package io.mq.core.delivery;
 
 import io.mq.core.message.Topic;
 
-/** Told of what is sent to subscribers, for figures. Called by many threads; must return at once. */
+/** Receives delivery events for metrics. Implementations must be thread-safe and must not block. */
 public interface DeliveryListener {
 
     /**
-     * Messages were handed to a subscriber's connection.
+     * Called when messages have been passed to a subscriber's connection.
      *
-     * @param bytes of their records, as stored
-     * @param delayMillis since the oldest of them was appended
+     * @param bytes the stored size of the records
+     * @param delayMillis the time since the oldest of the messages was appended
      */
     void delivered(Topic topic, int messages, long bytes, long delayMillis);
 
-    /** A reader was not sent messages that nobody can read. */
+    /** Called when malformed messages were skipped instead of being sent to a reader. */
     default void passedOver(Topic topic, long messages) {}
 }

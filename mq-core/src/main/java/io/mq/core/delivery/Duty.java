@@ -4,33 +4,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What a node does for a consumer. In a cluster, one node may say which partitions it reads while others send them. */
+/**
+ * The role that a node plays for a consumer. In a cluster, one node may assign the consumer's partitions while other
+ * nodes send the messages.
+ */
 public sealed interface Duty {
 
     Duty WHOLE = new Whole();
 
-    /** The home assigns partitions and sends their messages. */
+    /** The group coordinator both assigns partitions and sends their messages. */
     record Whole() implements Duty {}
 
     /**
-     * The home assigns partitions and sends none of their messages.
+     * The group coordinator only assigns partitions.
      *
-     * @param rejoin empty for a consumer that comes for the first time
+     * @param rejoin empty if the consumer is joining for the first time
      */
     record Assigning(Optional<Rejoin> rejoin) implements Duty {}
 
     /**
-     * A node sends the partitions that it is told to, through a {@link Feed}.
+     * The node only sends messages, through a {@link Feed}, for the partitions that the consumer requests.
      *
-     * @param shard the one that all of them are in, and that the node has to lead; empty to send from any of its replicas
+     * @param shard the shard that must hold all these partitions and that this node must lead; empty to read from any
+     *     replica on this node
      */
     record Feeding(OptionalInt shard) implements Duty {}
 
     /**
-     * What a member says that has lost touch with its group's home, and has read on.
+     * The state reported by a member that lost its group coordinator and kept reading.
      *
-     * @param held the generation of each partition that it reads
-     * @param yields whether it leaves its place to a member of the same name, instead of ending that one
+     * @param held the generation of each partition that the member is reading
+     * @param yields if true, the rejoin fails when a member with the same id exists, instead of fencing that member
      */
     record Rejoin(Map<Integer, Long> held, boolean yields) {}
 }

@@ -15,10 +15,11 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Sends a subscriber those partitions of a topic that it is told to: the group's home, which may be another node, has assigned
- * them. A partition's own log has the last word, and nothing is sent under a generation that it has ended.
+ * A fetch session, which sends a subscriber the messages of the partitions that it requests. The group coordinator,
+ * possibly on another node, has assigned these partitions. The stored generation is authoritative: the session stops
+ * sending a partition once a newer generation exists.
  *
- * <p>For one thread at a time; nothing here waits.
+ * <p>Not thread-safe. No method blocks.
  */
 public final class Feed {
 
@@ -30,19 +31,22 @@ public final class Feed {
     private final CompletableFuture<Void> ended;
     private final Supplier<CompletableFuture<Void>> catchUp;
 
-    /** Completes when all orders so far have reached the subscription: one that has to wait is not overtaken. */
+    /**
+     * Completes when all start and stop requests so far have reached the subscription. Chaining on it keeps them in
+     * order.
+     */
     private CompletableFuture<Void> orders = CompletableFuture.completedFuture(null);
 
     /**
-     * A partition to send.
+     * A request to start sending a partition.
      *
-     * @param earlier as in {@link Tenure#earlier}
-     * @param onSent told the next offset whenever messages were sent; must return at once
+     * @param earlier see {@link Tenure#earlier}
+     * @param onSent receives the next offset after each send; must not block
      */
     public record Order(
             int partition, long generation, long offset, List<DeliveryAttempts.Run> earlier, LongConsumer onSent) {}
 
-    /** @param catchUp completes when this node has applied what others have */
+    /** @param catchUp returns a future that completes when this node has caught up with the other nodes */
     Feed(
             StateView state,
             Topic topic,
@@ -64,12 +68,12 @@ public final class Feed {
         return subscription;
     }
 
-    /** Completes when the last message has been sent. */
+    /** Returns a future that completes when the session has ended and will send no more messages. */
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
-    /** Begins to send a partition, or begins anew. An order that cannot be followed ends the subscription. */
+    /** Starts or restarts sending a partition. If the request fails, the subscription is ended. */
     public void start(Order order) {
         orders = orders.thenCompose(
                         before -> isAsKnown(order) ? CompletableFuture.<Void>completedFuture(null) : catchUp.get())
@@ -81,7 +85,10 @@ public final class Feed {
                 });
     }
 
-    /** The home may know before this node that a partition was added, or that a group was deleted and counts from the start. */
+    /**
+     * Returns whether the request agrees with this node's state. This node may lag behind the coordinator and not know
+     * yet that a partition was added, or that the group was deleted and its generations restarted.
+     */
     private boolean isAsKnown(Order order) {
         Topic known = present();
         return order.partition() >= 0 && order.partition() < known.partitions() && !isOutdated(known, order);
@@ -121,7 +128,11 @@ public final class Feed {
                 .orElse(null));
     }
 
-    /** @param onReleased runs when the subscriber is through with the partition */
+    /**
+     * Stops sending a partition.
+     *
+     * @param onReleased runs when the subscriber has finished with the partition
+     */
     public void stop(int partition, Runnable onReleased) {
         orders = orders.thenRun(() -> subscription.revoke(topic.partition(partition), onReleased));
     }

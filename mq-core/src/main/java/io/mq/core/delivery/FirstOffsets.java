@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where a consumer group is to begin in the partitions of a topic in which it has no offset. Nothing is passed over that
- * arrives after this was made.
+ * Computes a consumer group's start offsets for the partitions of a topic in which it has no offset. Messages appended
+ * after this object is created are never skipped.
  */
 public final class FirstOffsets {
 
@@ -24,10 +24,10 @@ public final class FirstOffsets {
     private final Topic topic;
     private final StartPosition start;
 
-    /** The end of each partition when this was made. */
+    /** The log end of each partition when this object was created. */
     private final Map<PartitionId, Long> ends = new HashMap<>();
 
-    /** @param start where to begin in a topic in which the group has no offset at all */
+    /** @param start the start position to use if the group has no offset in any partition of the topic */
     public FirstOffsets(StateView state, String group, Topic topic, StartPosition start) {
         this.state = state;
         this.group = group;
@@ -42,18 +42,18 @@ public final class FirstOffsets {
         return IntStream.range(0, topic.partitions()).mapToObj(topic::partition);
     }
 
-    /** The partitions in which the group has no offset, as far as this node knows. */
+    /** Returns the partitions in which the group has no offset, according to this node's state. */
     public Set<PartitionId> missing() {
         return partitions()
                 .filter(partition -> state.offset(group, partition).isEmpty())
                 .collect(Collectors.toSet());
     }
 
-    /** Where to begin in each of the {@linkplain #missing missing} partitions; may wait for the disk. */
+    /** Returns the start offset for each {@linkplain #missing missing} partition. May block on the disk. */
     public Map<PartitionId, Long> find() throws IOException {
         Set<PartitionId> missing = missing();
-        // A group begins in all partitions at once: one in which it has no offset was added since, and is all new to
-        // it.
+        // A group starts in all partitions at once. If only some lack an offset, they were added later and must be read
+        // from the beginning.
         StartPosition from = missing.size() == topic.partitions() ? start : StartPosition.EARLIEST;
         Map<PartitionId, Long> offsets = new TreeMap<>();
         for (PartitionId partition : missing) {

@@ -4,17 +4,20 @@ import io.mq.core.message.Topic;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has it known that a partition is read by another member of a group from now on. What earlier readers commit after that is
- * refused.
+ * Stores a new generation when a partition is assigned to a group member. Later commits from previous owners are
+ * rejected.
  *
- * <p>Any thread may call, also while it holds locks. Answers may come on other threads and must not wait for anything.
+ * <p>Thread-safe, and may be called while holding locks. The future may complete on another thread, and its callbacks
+ * must not block.
  */
 @FunctionalInterface
 public interface GroupAssigner {
 
     /**
-     * @param after the partition's last generation in the group, as far as the caller knows; 0 for none
-     * @return the next one, greater than all before; fails where nothing is agreed upon
+     * Stores the next generation of a partition.
+     *
+     * @param after the last generation that the caller knows, or 0 if none
+     * @return the new generation, which is greater than all earlier ones; fails if it could not be committed
      */
     CompletableFuture<Long> assign(String group, Topic topic, int partition, long after);
 }

@@ -4,10 +4,10 @@ import io.mq.core.message.PartitionId;
 import java.time.Instant;
 
 /**
- * One consumer in a group.
+ * A consumer in a log group.
  *
- * @param id the consumer's own name, unique in its group and topic at any time
- * @param client where it is connected from, for people
+ * @param id the name that the consumer chose, unique among the active members of its group and topic
+ * @param client the client's address, for display
  */
 record GroupMember(String id, String client, Instant joinedAt, StartPosition start, Subscription subscription) {
 
@@ -15,7 +15,7 @@ record GroupMember(String id, String client, Instant joinedAt, StartPosition sta
         subscription.revoke(partition, onReleased);
     }
 
-    /** A member is itself, not another with the same name that came later. */
+    /** Compares by identity, so that a member differs from a later member with the same id. */
     @Override
     public boolean equals(Object other) {
         return this == other;

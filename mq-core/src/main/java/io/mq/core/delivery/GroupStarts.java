@@ -6,26 +6,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Decides where consumer groups begin: once for each partition, whoever reads it for them later.
+ * Stores the start offsets of consumer groups. Each partition's start offset is chosen once, regardless of which member
+ * reads the partition later.
  *
  * <h2>Durability</h2>
- * What is decided is stored before anybody hears of it, and is a committed offset like any other.
+ *
+ * A start offset is stored as an ordinary committed offset before it is reported.
  *
  * <h2>Threads</h2>
- * Any thread may call, also while it holds locks. Answers come on other threads and must not wait for anything.
+ *
+ * Thread-safe, and may be called while holding locks. Callbacks run on other threads and must not block.
  *
  * <h2>Failure</h2>
- * Partitions that were answered for keep their offsets; for the others, all of it may be asked for again.
+ *
+ * Partitions that were already reported keep their offsets. The call can be repeated for the remaining partitions.
  */
 public interface GroupStarts {
 
     /**
-     * Has an offset stored for a group in each partition of a topic where it has none. Nothing is passed over that arrives
-     * after this call.
+     * Stores a start offset in each partition of the topic where the group has no offset. Messages appended after this
+     * call are never skipped.
      *
-     * @param start where to begin in a topic in which the group has no offset at all
-     * @param onStored told of the partitions in which the group has an offset, some after others
-     * @return completes when the group has an offset in each of them
+     * @param start the start position to use if the group has no offset in any partition of the topic
+     * @param onStored receives the partitions in which the group has an offset, possibly in several calls
+     * @return a future that completes when the group has an offset in every partition
      */
     CompletableFuture<Void> begin(
             String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored);

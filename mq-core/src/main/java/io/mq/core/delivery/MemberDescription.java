@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * A live member of a consumer group.
+ * Describes a connected member of a consumer group.
  *
- * @param topic the topic that it subscribes to
- * @param positions for each partition that it reads, the next offset that it will be sent
+ * @param topic the topic that the member subscribes to
+ * @param positions the next offset to be sent, for each assigned partition
  */
 public record MemberDescription(
         String consumerId, String client, String topic, Instant joinedAt, Map<Integer, Long> positions) {}

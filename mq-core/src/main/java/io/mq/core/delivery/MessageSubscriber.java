@@ -5,18 +5,24 @@ import io.mq.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A subscriber that is sent one message after the other. */
+/** A subscriber that receives individual messages instead of whole batches. */
 public interface MessageSubscriber extends Subscriber {
 
-    /** Enough to make small messages cheap, little enough that what is not sent costs little. */
+    /**
+     * The size of one read: large enough to amortize its cost over small messages, and small enough that unsent data
+     * wastes little.
+     */
     int READ_BYTES = 64 << 10;
 
-    /** Whether a record of this size can be taken; if not, the subscriber is not ready until it can. */
+    /**
+     * Returns whether the subscriber can accept a record of this size. After returning false, the subscriber must
+     * report that it is not ready until it can accept the record.
+     */
     default boolean hasRoom(int bytes) {
         return true;
     }
 
-    /** @throws InvalidBatchException where the record is none; it is passed over */
+    /** @throws InvalidBatchException if the record is malformed; the caller skips it */
     void deliver(Delivery delivery);
 
     @Override

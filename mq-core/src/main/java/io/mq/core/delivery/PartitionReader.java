@@ -16,17 +16,17 @@ import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /**
- * Reads one partition for one subscription. Confined to the subscription's runs, except
- * {@link #position} and {@link #isAtEnd}.
+ * Reads one partition for one subscription. Only the subscription's serialized tasks may use it, except for
+ * {@link #position} and {@link #isAtEnd}, which are thread-safe.
  */
 final class PartitionReader implements Tenure {
 
-    /** How many batches are cut at a time for a subscriber that has been taking few. */
+    /** The minimum value of {@link #cutBatchesMax}, used for a subscriber that accepts few messages at a time. */
     private static final int CUT_BATCHES_MIN = 16;
 
     private final StateView state;
 
-    /** Empty for a reader without one. */
+    /** The consumer group, or the empty string for a reader without a group. */
     private final String group;
 
     private final Topic topic;
@@ -40,22 +40,28 @@ final class PartitionReader implements Tenure {
     private BooleanSupplier isOutdated = () -> false;
     private LongConsumer onSent = next -> {};
 
-    /** Whether {@link #waker} is among the waiters. */
+    /** Whether {@link #waker} is registered to be called on the next append. */
     private volatile boolean isWaiting;
 
     /** The next offset to be sent. */
     private volatile long position;
 
     /**
-     * Where the batches that were sent last have ended, or else the assignment began. The next ones say that they follow
-     * from here, whatever was left out between: a client knows by that where a seek has taken effect.
+     * The end offset of the last batches sent, or initially the start offset. The next response reports this as its
+     * start, even if filtered records were skipped in between, so that a client can detect where a seek took effect.
      */
     private long sentUpTo;
 
-    /** Follows what the subscriber takes, so that little is cut in vain for one with little credit. */
+    /**
+     * The maximum number of filtered batches to build per read. It adapts to how much the subscriber accepts, so that
+     * little work is wasted on a subscriber with little credit.
+     */
     private int cutBatchesMax = CUT_BATCHES_MIN;
 
-    /** Whether the last batches had to be sifted: a large one is then taken from the cache, and not decompressed for each cut. */
+    /**
+     * Whether the last read had to filter records. If so, a large batch is read through the cache instead of being
+     * decompressed for each read.
+     */
     private boolean isSifting;
 
     PartitionReader(
@@ -95,7 +101,7 @@ final class PartitionReader implements Tenure {
         return generation;
     }
 
-    /** The offset that the partition's next message gets. */
+    /** Returns the offset that the partition's next message will get. */
     long end() {
         return log.end();
     }
@@ -122,19 +128,19 @@ final class PartitionReader implements Tenure {
         return position >= log.end() || isOutdated.getAsBoolean();
     }
 
-    /** Has nothing more sent once this is true. */
+    /** Sets a condition that stops this reader from sending while it is true. */
     PartitionReader until(BooleanSupplier outdated) {
         isOutdated = outdated;
         return this;
     }
 
-    /** Has somebody told the next offset whenever messages were sent. */
+    /** Sets a listener that receives the next offset after each send. */
     PartitionReader telling(LongConsumer listener) {
         onSent = listener;
         return this;
     }
 
-    /** Says what to do when the partition has grown after its end was reached. */
+    /** Sets the action to run when messages are appended after this reader has reached the log end. */
     void onGrowth(Runnable action) {
         waker = () -> {
             isWaiting = false;
@@ -142,7 +148,7 @@ final class PartitionReader implements Tenure {
         };
     }
 
-    /** Whether there is nothing to read; then, growth will be noticed. */
+    /** Returns whether there is nothing to read. If so, the reader is registered to be woken by the next append. */
     boolean reachedEnd(AppendWaiters waiters) {
         if (!isAtEnd()) {
             return false;
@@ -159,10 +165,10 @@ final class PartitionReader implements Tenure {
     }
 
     /**
-     * Sends what one read yields, as far as the subscriber takes it; may wait for the disk.
+     * Reads once and sends as much as the subscriber accepts. May block on the disk.
      *
-     * @return how many messages were sent or left out
-     * @throws IOException where stored bytes cannot be read or fail their check
+     * @return the number of messages sent or skipped
+     * @throws IOException if stored data cannot be read or fails its checksum
      */
     int sendSome(Subscriber subscriber, DeliveryContext context) throws IOException {
         try {
@@ -176,7 +182,7 @@ final class PartitionReader implements Tenure {
                     : log.read(cursor, bytesMax, buffers);
             return send(slice, sieve, subscriber, context);
         } catch (OffsetOutOfRangeException e) {
-            // Retention has overtaken this reader; what is gone is gone for everyone.
+            // Retention has deleted the reader's position, so continue at the new log start.
             cursor.moveTo(e.start());
             position = e.start();
             sentUpTo = e.start();
@@ -185,11 +191,11 @@ final class PartitionReader implements Tenure {
     }
 
     /**
-     * Sends what is in memory, as far as the subscriber takes it; never waits for the disk.
+     * Sends as much from the tail cache as the subscriber accepts. Never blocks on the disk.
      *
-     * @return how many messages were sent or left out; empty where what comes next is not in memory, or has to be
-     *     sifted or split, which may take too long for the thread of a socket
-     * @throws IOException where stored bytes fail their check
+     * @return the number of messages sent or skipped; empty if the next batch is not cached, or needs filtering or
+     *     splitting, which may take too long for an I/O thread
+     * @throws IOException if stored data fails its checksum
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
         Sieve sieve = sieve(context);
@@ -231,7 +237,7 @@ final class PartitionReader implements Tenure {
         return (int) (next - from);
     }
 
-    /** @return the offset to go on at */
+    /** Filters the batches, offers them to the subscriber, and returns the offset at which to continue. */
     private long offerBatches(LogSlice opened, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
         long from = cursor.nextOffset();
         BatchCutter.Cut cut = new BatchCutter(sieve, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
@@ -255,7 +261,7 @@ final class PartitionReader implements Tenure {
         }
         if (taken.messages() > 0) {
             long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();
-            // The clock may have gone back since.
+            // The delay can be negative if the clock was set back.
             context.listener().delivered(topic, taken.messages(), taken.bytes(), Math.max(0, delayMillis));
         }
         return taken;

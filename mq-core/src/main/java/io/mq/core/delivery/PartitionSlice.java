@@ -7,12 +7,13 @@ import io.mq.core.storage.LogSlice;
 import java.nio.ByteBuffer;
 
 /**
- * A stretch of a partition's log that is due to a subscriber: whole batches, of which the first may begin before
- * {@link #fromOffset}. For a subscriber that takes batches, what is filtered or expired is cut out and leaves gaps.
+ * A section of a partition's log that is offered to a subscriber. It consists of whole batches, and the first may begin
+ * before {@link #fromOffset}. For a subscriber that receives batches, filtered and expired records have been removed,
+ * which leaves gaps in the offsets.
  *
- * @param generation of the assignment under which it is sent
- * @param fromOffset the first offset that the subscriber is to be sent, unless it lies in a gap
- * @param sieve for a {@link MessageSubscriber} to ask about each message
+ * @param generation the generation of the assignment under which the slice is sent
+ * @param fromOffset the first offset to send, unless it falls into a gap
+ * @param sieve the filter that a {@link MessageSubscriber} applies to each message
  */
 public record PartitionSlice(
         Topic topic,
@@ -24,16 +25,16 @@ public record PartitionSlice(
         Sieve sieve) {
 
     /**
-     * What a subscriber has taken.
+     * The part of a slice that a subscriber accepted.
      *
-     * @param nextOffset the offset that it is to be sent next
-     * @param messages how many it was sent
-     * @param bytes what it was sent
-     * @param unreadable how many were passed over because nobody can read them
+     * @param nextOffset the next offset to send
+     * @param messages the number of messages sent
+     * @param bytes the number of bytes sent
+     * @param unreadable the number of malformed messages that were skipped
      */
     public record Taken(long nextOffset, int messages, long bytes, int unreadable) {}
 
-    /** The first batches, with so many messages or, where one batch has more, that one. */
+    /** Returns the fewest leading batches that contain the given number of messages, and at least one batch. */
     public PartitionSlice upTo(long messages) {
         long rest = messages + recordsBefore();
         int batches = 0;
@@ -45,12 +46,15 @@ public record PartitionSlice(
                 topic, partition, generation, fromOffset, slice.first(Math.max(1, batches)), attempts, sieve);
     }
 
-    /** The batches as they are stored, one after the other; valid until the subscriber has taken them. */
+    /**
+     * Returns the concatenated batches in their stored format. The buffer is valid only until {@link Subscriber#take}
+     * returns.
+     */
     public ByteBuffer bytes() {
         return slice.bytes();
     }
 
-    /** Records in all batches, those before {@link #fromOffset} too. */
+    /** Returns the number of records in all batches, including those before {@link #fromOffset}. */
     public int records() {
         int records = 0;
         for (RecordBatch batch : slice.batches()) {
@@ -63,12 +67,12 @@ public record PartitionSlice(
         return (int) Math.max(0, fromOffset - slice.batches().get(0).baseOffset());
     }
 
-    /** Nothing was sent. */
+    /** Returns the result for a subscriber that accepted nothing. */
     public Taken nothing() {
         return new Taken(fromOffset, 0, 0, 0);
     }
 
-    /** All of it was sent. */
+    /** Counts the whole slice as delivered and returns the corresponding result. */
     public Taken whole() {
         long next = slice.nextOffset();
         attempts.sent(next);

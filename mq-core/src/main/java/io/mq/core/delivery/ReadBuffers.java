@@ -5,21 +5,21 @@ import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
 /**
- * A buffer for each thread that reads for subscribers, used again for each read: pieces of a megabyte that live for as
- * long as it takes to copy them to a socket's buffers would keep the garbage collector busy.
+ * Reusable per-thread buffers for reading messages. Allocating a short-lived buffer of up to a megabyte for each read
+ * would cause heavy GC load.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ReadBuffers implements IntFunction<ByteBuffer> {
 
-    /** What is larger is a single large message, and not worth keeping room for. */
+    /** The maximum size of a reused buffer. Only single large messages need more, and they get a temporary buffer. */
     private static final int BYTES_MAX = 1 << 20;
 
-    /** Soft, because hundreds of threads may be waiting to read a large batch. */
+    /** The buffers are softly referenced, because hundreds of threads may be waiting to read a large batch. */
     private final ThreadLocal<SoftReference<ByteBuffer>> buffers =
             ThreadLocal.withInitial(() -> new SoftReference<>(null));
 
-    /** An empty buffer, valid until this thread asks for the next one. */
+    /** Returns an empty buffer that is valid until this thread's next call. */
     @Override
     public ByteBuffer apply(int bytes) {
         if (bytes > BYTES_MAX) {

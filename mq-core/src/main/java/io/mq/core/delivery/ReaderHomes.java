@@ -4,13 +4,14 @@ import io.mq.core.error.BrokerException;
 import java.util.Optional;
 
 /**
- * Which readers this node serves. In a cluster, one node alone is to know the members of a group.
+ * Decides whether this node serves a subscription. In a cluster, all members of a group must join at the same node, the
+ * group coordinator.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 @FunctionalInterface
 public interface ReaderHomes {
 
-    /** Why a reader has to go elsewhere; empty where it is served here. */
+    /** Returns the error that redirects the subscriber to another node, or empty if this node serves it. */
     Optional<BrokerException> refusal(SubscribeRequest request);
 }

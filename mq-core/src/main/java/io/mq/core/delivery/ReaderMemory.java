@@ -4,10 +4,13 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 
-/** Charges one subscription for the partitions that it reads. Confined to the subscription's runs. */
+/**
+ * Charges the memory budget for the partitions that one subscription reads. Used only by that subscription's serialized
+ * tasks.
+ */
 final class ReaderMemory {
 
-    /** Measured on the heap, with what the edge keeps of an assigned partition. */
+    /** The measured heap usage per assigned partition, including the protocol layer's state. */
     private static final int PARTITION_BYTES = 500;
 
     private static final int SUBSCRIPTION_BYTES = 1000;
@@ -20,9 +23,10 @@ final class ReaderMemory {
     }
 
     /**
-     * Refuses a subscription at once that would be ended while its partitions are assigned.
+     * Checks the budget in advance, so that a subscription is rejected immediately instead of failing while its
+     * partitions are assigned.
      *
-     * @throws BrokerException {@link Reason#LIMIT_REACHED}
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the partitions do not fit
      */
     static void requireRoom(MemoryAccount account, int partitions) {
         if (account.used() + bytes(partitions) > limit(account)) {
@@ -31,9 +35,9 @@ final class ReaderMemory {
     }
 
     /**
-     * Sets the number of partitions that are read.
+     * Adjusts the charge to a new number of partitions.
      *
-     * @throws BrokerException {@link Reason#LIMIT_REACHED} where it has grown and does not fit
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if an increase does not fit
      */
     void resize(int partitions) {
         long more = bytes(partitions) - held;
@@ -49,7 +53,7 @@ final class ReaderMemory {
         return partitions == 0 ? 0 : SUBSCRIPTION_BYTES + (long) partitions * PARTITION_BYTES;
     }
 
-    /** The last quarter of the share is for producers and operators. */
+    /** Subscriptions may use three quarters of the account. The rest is reserved for producers and operators. */
     private static long limit(MemoryAccount account) {
         return account.limit() / 4 * 3;
     }

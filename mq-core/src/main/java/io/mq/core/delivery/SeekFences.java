@@ -9,26 +9,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Keeps consumers from undoing a seek. A consumer that still works on what it was sent before the seek will commit an
- * offset that the group has not reached again, and as commits only go forward, the replay would end there. So, until the
- * group has been sent again all that it may have been sent before, it cannot commit more than it has been sent since.
+ * Keeps late commits from undoing a seek. A consumer that is still processing messages from before a backward seek may
+ * commit a high offset. Commits only move forward, so that commit would cut the replay short. Until the replay reaches
+ * the log end at the time of the seek, the group may therefore commit only offsets that it has been sent since the
+ * seek.
  *
- * <p>Lives in memory alone: consumers lose their subscriptions with a restart of the node too. Not thread-safe,
- * except {@link #isRaised}; {@link ConsumerGroups} guards it.
+ * <p>Fences are held only in memory, because a restart also ends all subscriptions. Not thread-safe, except for
+ * {@link #isRaised}; guarded by {@link ConsumerGroups}.
  */
 final class SeekFences {
 
     private record Key(String group, PartitionId partition) {}
 
     /**
-     * @param position what the group has been sent since the seek, as far as is known
-     * @param end nothing from here on was sent before the seek
+     * The fence of one group in one partition.
+     *
+     * @param position the highest known offset that delivery has reached since the seek
+     * @param end the log end at the time of the seek
      */
     private record Fence(long position, long end) {}
 
     private final Map<Key, Fence> fences = new ConcurrentHashMap<>();
 
-    /** A seek has moved the group to {@code offset} in a partition that ends at {@code end}. */
+    /** Sets the fence after a seek to {@code offset} in a partition whose log end is {@code end}. */
     void raise(String group, PartitionId partition, long offset, long end) {
         Key key = new Key(group, partition);
         if (offset < end) {
@@ -38,14 +41,16 @@ final class SeekFences {
         }
     }
 
-    /** Whether there is a fence at all. Any thread may ask. */
+    /** Returns whether the group has a fence in this partition. Thread-safe. */
     boolean isRaised(String group, PartitionId partition) {
         return fences.containsKey(new Key(group, partition));
     }
 
     /**
-     * @param position the next offset that the group's present owner of the partition will be sent
-     * @throws BrokerException {@link Reason#COMMIT_FENCED}
+     * Checks a commit against the fence, and removes the fence once the replay has reached its end.
+     *
+     * @param position supplies the next offset to be sent to the partition's current owner
+     * @throws BrokerException {@link Reason#COMMIT_FENCED} if the offset has not been delivered again since the seek
      */
     void requireNotFenced(String group, PartitionId partition, long offset, Supplier<OptionalLong> position) {
         Key key = new Key(group, partition);

@@ -13,14 +13,14 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Which messages a reader of the log is given at one moment: those that match its filter and have not expired. */
+/** Decides which messages a log reader receives at a given time: those that match its filter and have not expired. */
 public final class Sieve {
 
     private final Topic topic;
     private final Filter filter;
     private final long nowMillis;
 
-    /** The topic's time to live; {@link Expiry#NEVER} for none. */
+    /** The topic's TTL, or {@link Expiry#NEVER} if it has none. */
     private final long ttlMillis;
 
     Sieve(Topic topic, Filter filter, long nowMillis) {
@@ -31,9 +31,9 @@ public final class Sieve {
     }
 
     /**
-     * By the present settings of topic and group.
+     * Creates an instance from the current settings of the topic and the group.
      *
-     * @param group empty for a reader without one
+     * @param group the consumer group, or the empty string for a reader without a group
      */
     public static Sieve of(StateView state, Topic topic, String group, long nowMillis) {
         return new Sieve(
@@ -44,17 +44,19 @@ public final class Sieve {
         return topic;
     }
 
-    /** Whether group or topic ask for a look into every batch. */
+    /** Returns whether every batch must be examined, because the group has a filter or the topic has a TTL. */
     boolean isFine() {
         return !filter.isAll() || ttlMillis != Expiry.NEVER;
     }
 
-    /** By the topic's time to live. */
+    /** Returns whether the batch has expired under the topic's TTL. */
     boolean hasExpired(RecordBatch batch) {
         return ttlMillis != Expiry.NEVER && batch.appendTimeMillis() + ttlMillis <= nowMillis;
     }
 
-    /** Whether a record of the batch can expire. Decompresses the batch; false where nobody can read it. */
+    /**
+     * Returns whether any record of the batch can expire. Decompresses the batch, and returns false if it is malformed.
+     */
     boolean hasTtl(RecordBatch batch) {
         try {
             for (ByteBuffer record : batch.records()) {
@@ -71,7 +73,11 @@ public final class Sieve {
         }
     }
 
-    /** @throws InvalidBatchException where the record had to be read, and is none */
+    /**
+     * Returns whether a record matches the filter and has not expired.
+     *
+     * @throws InvalidBatchException if the record had to be decoded and is malformed
+     */
     public boolean admits(RecordBatch batch, ByteBuffer encoded, int attempt) {
         if (hasExpired(batch)) {
             return false;
@@ -85,10 +91,10 @@ public final class Sieve {
     }
 
     /**
-     * Where to go on after a slice. Where it ends with an expired batch, the time index spares reading days of others.
-     * May wait for the disk, but only where this sieve is fine.
+     * Returns the offset at which to continue after a slice. If the slice ends with an expired batch, the time index is
+     * used to skip all further expired batches without reading them. Only that case may block on the disk.
      *
-     * @param nextOffset where the reader has got to
+     * @param nextOffset the offset that the reader has reached
      */
     public long resumeAt(SegmentLog log, LogSlice slice, long nextOffset) throws IOException {
         RecordBatch last = slice.batches().get(slice.batches().size() - 1);

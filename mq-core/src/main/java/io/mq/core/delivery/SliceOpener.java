@@ -16,26 +16,27 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Opens sealed batches on their way from a log to whoever reads it, who is given what the producer has sent.
+ * Decrypts batches that were read from a log, so that the reader gets the bytes that the producer sent.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class SliceOpener {
 
     private final LongFunction<BatchCipher> ciphers;
 
-    /** @param ciphers finds what opens batches by their key's id, or throws a {@link BrokerException} */
+    /** @param ciphers returns the cipher for a key id, or throws a {@link BrokerException} */
     public SliceOpener(LongFunction<BatchCipher> ciphers) {
         this.ciphers = ciphers;
     }
 
     /**
-     * Opens what is sealed in a slice. Places in the log are to be reckoned with the slice as it was before.
+     * Returns a slice with all encrypted batches decrypted. Batch sizes change, so compute file positions from the
+     * original slice.
      *
-     * @param log that it was read from
-     * @param buffers gives an empty buffer of a size, on the heap; not asked where nothing is sealed
-     * @throws CorruptFileException where a batch is not what was stored
-     * @throws BrokerException where there is no key
+     * @param log the log that the slice was read from
+     * @param buffers supplies an empty heap buffer of a given size; not called if no batch is encrypted
+     * @throws CorruptFileException if a batch fails authentication
+     * @throws BrokerException if the key is not available
      */
     public LogSlice open(PartitionId partition, SegmentLog log, LogSlice slice, IntFunction<ByteBuffer> buffers)
             throws CorruptFileException {

@@ -4,16 +4,16 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Instant;
 
-/** Where a reader begins in a partition for which nothing is committed. */
+/** The position at which a reader starts in a partition that has no committed offset. */
 public sealed interface StartPosition {
 
     StartPosition EARLIEST = new Earliest();
     StartPosition LATEST = new Latest();
 
-    /** The offset in a log as it is now. */
+    /** Resolves this position to an offset in the log's current contents. */
     long resolve(SegmentLog log) throws IOException;
 
-    /** With the oldest message that is kept. */
+    /** Starts at the oldest retained message. */
     record Earliest() implements StartPosition {
 
         @Override
@@ -22,7 +22,7 @@ public sealed interface StartPosition {
         }
     }
 
-    /** With the next message that arrives. */
+    /** Starts at the next message to be appended. */
     record Latest() implements StartPosition {
 
         @Override
@@ -31,7 +31,7 @@ public sealed interface StartPosition {
         }
     }
 
-    /** With this offset, or the log's start or end where it has no such offset. */
+    /** Starts at the given offset, clamped to the log's start and end. */
     record AtOffset(long offset) implements StartPosition {
 
         @Override
@@ -40,7 +40,7 @@ public sealed interface StartPosition {
         }
     }
 
-    /** With the first message appended at this time or later. */
+    /** Starts at the first message appended at or after the given time. */
     record AtTime(Instant time) implements StartPosition {
 
         @Override

@@ -4,15 +4,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a subscriber asks for.
+ * The parameters of a subscription.
  *
- * @param group empty for a reader without a stored offset
- * @param consumerId the member's name; used with a group only; empty lets the broker choose one
- * @param client where the subscriber is connected from, for people
- * @param partition the only partition wanted; without a group only
- * @param start where to begin in a partition for which the group has committed nothing
- * @param home the name that says which node of a cluster serves it: all members of a group have the same, and so have all
- *     topics of one call
+ * @param group the consumer group, or the empty string for a reader without stored offsets
+ * @param consumerId the member's name, used only with a group; if empty, the broker chooses a name
+ * @param client the client's address, for display
+ * @param partition restricts the subscription to one partition; allowed only without a group
+ * @param start where to start in a partition that has no committed offset
+ * @param home the routing key that selects the serving node in a cluster. It is the same for all members of a group,
+ *     and for all topics of one call.
  */
 public record SubscribeRequest(
         String topic,
@@ -24,7 +24,7 @@ public record SubscribeRequest(
         String home,
         Duty duty) {
 
-    /** Of a call for one topic. */
+    /** Creates the request for a call that subscribes to a single topic. */
     public SubscribeRequest(
             String topic, String group, String consumerId, String client, OptionalInt partition, StartPosition start) {
         this(topic, group, consumerId, client, partition, start, group.isEmpty() ? topic : group, Duty.WHOLE);
@@ -46,7 +46,7 @@ public record SubscribeRequest(
         return duty instanceof Duty.Assigning assigning ? assigning.rejoin() : Optional.empty();
     }
 
-    /** Whether this node sends the subscriber messages. */
+    /** Returns whether this node sends messages to the subscriber, as opposed to only assigning partitions. */
     boolean sends() {
         return !(duty instanceof Duty.Assigning);
     }

@@ -7,55 +7,61 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The receiving end of a subscription: an open call of some edge.
+ * The receiving end of a subscription, implemented by the protocol layer for an open call.
  *
  * <h2>Threads</h2>
+ *
  * {@link #take}, {@link #assigned}, {@link #revoked} and {@link #end} are called by one thread at a time and must not
  * block.
  */
 public interface Subscriber {
 
-    /** Whether something can be taken without piling up. When this turns true, {@link Subscription#resume} must be called. */
+    /**
+     * Returns whether the subscriber can accept messages without buffering them. When this becomes true, the subscriber
+     * must call {@link Subscription#resume}.
+     */
     boolean isReady();
 
-    /** Whether it is not ready because this node has no room for what it would be sent. Any thread may ask. */
+    /**
+     * Returns whether the subscriber is not ready because this node has no memory for outgoing messages. Thread-safe.
+     */
     default boolean isHeldUp() {
         return false;
     }
 
-    /** How much to read for it at a time; a batch that is larger is read whole. */
+    /**
+     * Returns the maximum number of bytes to read at a time for this subscriber. A larger batch is still read in full.
+     */
     int readBytesMax();
 
-    /** Whether what it takes is still read when {@link #take} has returned. */
+    /** Returns whether the subscriber still uses the slice's buffer after {@link #take} returns. */
     default boolean keepsBytes() {
         return true;
     }
 
     /**
-     * Where to send what is in memory: the thread of the subscriber's socket, which spares it a wake-up and must never
-     * wait for the disk.
-     *
-     * @return empty where there is no such thread
+     * Returns the I/O thread of the subscriber's connection, or empty if there is none. Cached messages are sent on
+     * this thread to avoid a thread switch. Tasks on it must never block on the disk.
      */
     default Optional<Executor> socket() {
         return Optional.empty();
     }
 
-    /** Takes some or all of what is there; called only while {@link #isReady}. */
+    /** Accepts some or all of a slice. Called only while {@link #isReady} is true. */
     PartitionSlice.Taken take(PartitionSlice slice);
 
-    /** What follows may come from this partition too. */
+    /** Called when a partition is assigned, before any of its messages are sent. */
     default void assigned(Tenure tenure) {}
 
     /**
-     * Nothing more comes from this partition.
+     * Called when a partition is revoked. No more of its messages follow.
      *
-     * @param onReleased to be run when the subscriber is through with what it was sent, by any thread
+     * @param onReleased must be run, on any thread, when the subscriber has finished with the messages already sent
      */
     default void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
         onReleased.run();
     }
 
-    /** No more messages follow, for this reason. Not called after {@link Subscription#cancel()}. */
+    /** Called with the reason when the subscription ends. Not called after {@link Subscription#cancel()}. */
     void end(BrokerException reason);
 }

@@ -24,23 +24,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * A live tail of one or more partitions for one subscriber. An actor: everything happens in runs, one at a time, started
- * by whatever gives it work (messages, room at the subscriber, a changed assignment). An idle subscription holds no
- * thread, a slow one no more memory than an idle one.
+ * Streams the messages of one or more partitions to one subscriber. A subscription is an actor: its work is done in
+ * serialized tasks, called runs, which are triggered by new messages, new credit or an assignment change. An idle
+ * subscription holds no thread, and a slow subscription uses no more memory than an idle one.
  *
- * <p>A run begins on the thread of the subscriber's socket, where it has one, and sends what is in memory. Where there is
- * more to do it goes on in the shared pool, which may wait for the disk.
+ * <p>A run starts on the I/O thread of the subscriber's connection, if there is one, and sends messages from the tail
+ * cache. Any remaining work continues in the shared pool, whose threads may block on the disk.
  *
- * <p>The public methods may be called by any thread and return at once.
+ * <p>The public methods are thread-safe and non-blocking.
  */
 public final class Subscription {
 
     private static final Logger LOG = System.getLogger(Subscription.class.getName());
 
-    /** Messages sent or left out before a run lets other subscriptions have the thread. */
+    /** The number of messages sent or skipped before a subscription yields its pool thread to other subscriptions. */
     private static final int RUN_MESSAGES_MAX = 512;
 
-    /** The same on the thread of a socket, which has others to serve; whoever has more to read is not at the end. */
+    /**
+     * The number of messages sent or skipped before a subscription yields an I/O thread, which also serves other
+     * connections. A reader with more to send is lagging, and continues in the pool.
+     */
     private static final int SOCKET_RUN_MESSAGES_MAX = 64;
 
     private static final int IDLE = 0;
@@ -58,23 +61,27 @@ public final class Subscription {
     private final AtomicInteger state = new AtomicInteger(IDLE);
     private final Queue<Runnable> controls = new ConcurrentLinkedQueue<>();
 
-    /** Changed by runs only; read by any. */
+    /** The reader of each partition. Modified only by this subscription's runs, but read by any thread. */
     private final Map<PartitionId, PartitionReader> readers = new ConcurrentHashMap<>();
 
-    /** The same readers, for runs, which own what follows. */
+    /** The readers in round-robin order. This field and the next two are accessed only by this subscription's runs. */
     private final List<PartitionReader> inTurn = new ArrayList<>();
 
-    /** Whose turn it is: a subscriber that takes little at a time is sent something of each partition. */
+    /**
+     * The index of the next reader. Rotating it lets a subscriber with little credit make progress on every partition.
+     */
     private int turn;
 
     private boolean hasEnded;
 
     private volatile Runnable permissionCheck = () -> {};
 
-    /** Since when the subscriber has taken nothing because it was not ready, at the earliest; READY otherwise. */
+    /**
+     * The start of the period in which the subscriber has not been ready and has accepted nothing, or {@link #READY}.
+     */
     private final AtomicLong blockedSinceNanos = new AtomicLong(READY);
 
-    /** @param onEnded called once, when this subscription has sent its last message */
+    /** @param onEnded called once, after this subscription has sent its last message */
     Subscription(Subscriber subscriber, DeliveryContext context, ReaderMemory memory, Runnable onEnded) {
         this.memory = memory;
         this.subscriber = subscriber;
@@ -82,22 +89,24 @@ public final class Subscription {
         this.onEnded = onEnded;
     }
 
-    /** Runs the check before each read for the subscriber. A {@link BrokerException} from it ends the subscription. */
+    /**
+     * Sets a check that runs before each read. If the check throws a {@link BrokerException}, the subscription ends.
+     */
     public void checkBeforeSending(Runnable check) {
         permissionCheck = check;
     }
 
-    /** The subscriber can take messages again. */
+    /** Signals that the subscriber can accept messages again. */
     public void resume() {
         signal();
     }
 
-    /** Stops for good, without a word to the subscriber: it is gone. */
+    /** Ends the subscription without notifying the subscriber, which has disconnected. */
     public void cancel() {
         control(() -> end(null));
     }
 
-    /** Stops for good and tells the subscriber why. */
+    /** Ends the subscription immediately, and notifies the subscriber unless {@code reason} is null. */
     void end(BrokerException reason) {
         if (hasEnded) {
             return;
@@ -116,7 +125,7 @@ public final class Subscription {
         }
     }
 
-    /** Stops for good and has the subscriber told why. */
+    /** Ends the subscription asynchronously and notifies the subscriber of the reason. */
     public void endLater(BrokerException reason) {
         control(() -> end(reason));
     }
@@ -127,12 +136,12 @@ public final class Subscription {
         turn = 0;
     }
 
-    /** Adds a partition, which the supplied reader opens on this subscription's next run. */
+    /** Adds a partition asynchronously. The factory opens its reader during this subscription's next run. */
     void assign(ReaderFactory factory) {
         control(() -> open(factory));
     }
 
-    /** Opens a reader; waits for the disk. Answers null where the partition no longer exists. */
+    /** Opens a partition reader, and may block on the disk. Returns null if the partition no longer exists. */
     @FunctionalInterface
     interface ReaderFactory {
         PartitionReader open() throws IOException;
@@ -162,7 +171,7 @@ public final class Subscription {
         }
     }
 
-    /** Gives a partition up; {@code onReleased} is called when nothing more of it will be sent. */
+    /** Stops reading a partition. {@code onReleased} is called once no more of its messages will be sent. */
     void revoke(PartitionId partition, Runnable onReleased) {
         control(() -> {
             PartitionReader revoked = readers.remove(partition);
@@ -176,13 +185,13 @@ public final class Subscription {
         });
     }
 
-    /** The next offset that will be sent from a partition; empty where it is not read here. */
+    /** Returns the next offset to be sent from a partition, or empty if this subscription does not read it. */
     OptionalLong position(PartitionId partition) {
         PartitionReader reader = readers.get(partition);
         return reader == null ? OptionalLong.empty() : OptionalLong.of(reader.position());
     }
 
-    /** For each partition that is read here, the offset that its next message gets. */
+    /** Returns the log end offset of each partition that this subscription reads. */
     public Map<PartitionId, Long> ends() {
         Map<PartitionId, Long> ends = new HashMap<>();
         readers.forEach((partition, reader) -> ends.put(partition, reader.end()));
@@ -190,8 +199,8 @@ public final class Subscription {
     }
 
     /**
-     * For how long the subscriber has taken nothing although there is something, and room to send it; 0 where that is not
-     * so. Counts from one call to the next: to be called regularly.
+     * Returns how long the subscriber has accepted nothing although messages and send memory were available, or 0 if it
+     * is not stalled. Must be called periodically, because those two conditions are sampled only by this call.
      */
     long stalledNanos() {
         long since = blockedSinceNanos.get();
@@ -237,7 +246,7 @@ public final class Subscription {
 
     private void scheduleInPool() {
         if (!isTaken(context.executor(), this::runInPool)) {
-            // The broker is closing; subscribers learn it from their edge.
+            // The broker is shutting down, and the protocol layer notifies the subscribers.
             LOG.log(Level.DEBUG, "A subscription was to run after the end");
         }
     }
@@ -263,7 +272,7 @@ public final class Subscription {
                 || !hasEnded && send(SOCKET_RUN_MESSAGES_MAX, reader -> reader.sendNewest(subscriber, context)));
     }
 
-    /** @param work answers whether there is more to do, in the pool */
+    /** @param work returns true if more work remains, which is then scheduled in the shared pool */
     private void run(BooleanSupplier work) {
         state.set(RUNNING);
         boolean hasMore = false;
@@ -297,16 +306,16 @@ public final class Subscription {
         }
     }
 
-    /** Sends some of what a reader comes to next; answers how many messages, or nothing where that is not for this thread. */
+    /** Sends a reader's next messages and returns their number, or empty if the work must move to the shared pool. */
     @FunctionalInterface
     private interface Sending {
         OptionalInt from(PartitionReader reader) throws IOException;
     }
 
     /**
-     * Sends until nothing is left, the subscriber is full, or others should have a turn.
+     * Sends messages until none are left, the subscriber is not ready, or it is time to yield the thread.
      *
-     * @return whether there is more to do, in the pool
+     * @return true if more work remains for the shared pool
      */
     private boolean send(int messagesMax, Sending sending) {
         int sent = 0;

@@ -23,13 +23,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * All live subscriptions of a node: opens them, wires members of a group to it, and passes on what happens to topics.
+ * Manages the subscriptions of a node. It opens them, joins them to their consumer groups, and notifies them of topic
+ * changes.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Subscriptions {
 
-    /** Subscribers come and go: who finds no room may find some soon. */
+    /** The retry delay suggested to a client that hits a subscription limit. Capacity is often freed quickly. */
     public static final Duration ROOM_RETRY = Duration.ofSeconds(1);
 
     private final StateView state;
@@ -42,21 +43,25 @@ public final class Subscriptions {
 
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
 
-    /** How many of them send messages, and how many only assign: a consumer that has both here counts once towards the limit. */
+    /**
+     * The number of subscriptions that send messages. Assignment-only subscriptions are counted separately, so that a
+     * consumer with both kinds counts only once towards the limit.
+     */
     private final AtomicInteger sending = new AtomicInteger();
 
     private final AtomicInteger assigning = new AtomicInteger();
 
-    /** Why no subscription is taken any more; null while they are. */
+    /** The error with which new subscriptions are rejected, or null while they are accepted. */
     private volatile BrokerException closedFor;
 
-    /** Completes when all have ended after {@link #closedFor} was set. */
+    /** Completes when all subscriptions have ended after {@link #closedFor} was set. */
     private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
 
     /**
-     * What is known of an open subscription.
+     * The registry entry of an open subscription.
      *
-     * @param assigned how many partitions a reader of a whole topic has been given; negative for all others
+     * @param assigned the number of partitions assigned so far, if the subscription reads a whole topic without a
+     *     group; negative otherwise
      */
     private record Live(SubscribeRequest request, int topicId, AtomicInteger assigned) {
 
@@ -91,10 +96,10 @@ public final class Subscriptions {
     }
 
     /**
-     * Starts sending messages to a subscriber; names in the request have been checked.
+     * Starts sending messages to a subscriber. The caller must have validated the names in the request.
      *
-     * @throws BrokerException where the topic or partition does not exist, a limit is reached, everything has been ended, or
-     *     another node serves this reader
+     * @throws BrokerException if the topic or partition does not exist, a limit is reached, {@link #endAll} was called,
+     *     or another node serves this subscriber
      */
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
         Topic topic = admit(request);
@@ -102,10 +107,10 @@ public final class Subscriptions {
     }
 
     /**
-     * Opens a feed; names in the request have been checked.
+     * Opens a fetch session. The caller must have validated the names in the request.
      *
-     * @param catchUp completes when this node has applied what others have
-     * @throws BrokerException as {@link #subscribe} does
+     * @param catchUp returns a future that completes when this node has caught up with the other nodes
+     * @throws BrokerException in the same cases as {@link #subscribe}
      */
     public Feed feed(
             SubscribeRequest asked,
@@ -145,7 +150,7 @@ public final class Subscriptions {
     }
 
     private Subscription joinGroup(Topic topic, SubscribeRequest request, Subscriber subscriber) {
-        // The member and its subscription know each other; the box breaks the circle.
+        // The member and its subscription refer to each other, so the member is set after the subscription is created.
         AtomicReference<GroupMember> member = new AtomicReference<>();
         Subscription subscription = open(
                 Live.notGrowing(topic, request), subscriber, () -> groups.leave(request.group(), topic, member.get()));
@@ -158,7 +163,7 @@ public final class Subscriptions {
             throw e;
         }
         if (!live.containsKey(subscription)) {
-            // It ended before it was a member, and so could not leave.
+            // The subscription ended before it joined the group, so its attempt to leave had no effect.
             groups.leave(request.group(), topic, member.get());
         }
         catchUp(topic, request, subscription);
@@ -193,7 +198,10 @@ public final class Subscriptions {
         completeIfAllEnded();
     }
 
-    /** Everything may have been ended, and the topic may have grown or gone, before the subscription was there to be told. */
+    /**
+     * Applies the events that a new subscription may have missed before it was registered: a shutdown, the topic's
+     * deletion, or added partitions.
+     */
     private void catchUp(Topic topic, SubscribeRequest request, Subscription subscription) {
         Optional<Topic> now = state.topic(topic.id());
         Optional<BrokerException> reason = refusal(request);
@@ -206,19 +214,20 @@ public final class Subscriptions {
         }
     }
 
-    /** Gives a reader of the whole topic the partitions that it does not have yet. */
+    /** Assigns any missing partitions to a subscription that reads the whole topic. */
     private void grow(Subscription subscription, Live reader, Topic topic) {
         int from =
                 reader.assigned.getAndAccumulate(topic.partitions(), (had, has) -> had < 0 ? had : Math.max(had, has));
         for (int partition = from; from >= 0 && partition < topic.partitions(); partition++) {
-            // A partition that came later is read from its beginning: all of it arrived after the reader.
+            // A partition that was added later is read from its beginning, because all its messages are newer than the
+            // subscription.
             assign(subscription, topic, partition, from == 0 ? reader.request.start() : StartPosition.EARLIEST);
         }
     }
 
     private void assign(Subscription subscription, Topic topic, int partition, StartPosition start) {
         PartitionId id = topic.partition(partition);
-        // What arrives before the subscription runs has arrived for it.
+        // Capture the log end now, so that messages appended before the reader opens are not skipped.
         long end = state.log(id).map(SegmentLog::end).orElse(0L);
         subscription.assign(() -> {
             Optional<SegmentLog> log = state.log(id);
@@ -245,7 +254,7 @@ public final class Subscriptions {
         };
     }
 
-    /** A topic has more partitions or another configuration. */
+    /** Called when a topic's partition count or configuration has changed. */
     public void topicChanged(Topic topic) {
         groups.topicChanged(topic);
         live.forEach((subscription, reader) -> {
@@ -260,7 +269,7 @@ public final class Subscriptions {
         endReaders(topic, BrokerException.topicDeleted(topic.name()));
     }
 
-    /** The topic has gone from this node, for good or for the moment. */
+    /** Ends the subscriptions of a topic that has been removed from this node, permanently or temporarily. */
     public void endReaders(Topic topic, BrokerException reason) {
         live.forEach((subscription, reader) -> {
             if (reader.topicId == topic.id()) {
@@ -269,24 +278,24 @@ public final class Subscriptions {
         });
     }
 
-    /** A partition has records that its readers have not seen. */
+    /** Wakes the waiting readers after messages were appended to a partition. */
     public void advanced(PartitionId partition) {
         context.waiters().wake(partition);
     }
 
-    /** A seek has moved a group: its members go on from there. */
+    /** Called after a seek. The group's members restart at the new offset. */
     public void groupMoved(String group, PartitionId partition, long offset) {
         long end = state.log(partition).map(SegmentLog::end).orElse(0L);
         groups.moved(group, partition, offset, end);
     }
 
-    /** All that a group has committed is forgotten, and with it how it came to be. */
+    /** Drops the in-memory state of a deleted group, including its seek fences and delivery counts. */
     public void groupDeleted(String group) {
         groups.forget(group);
     }
 
     /**
-     * Refuses a commit that belongs to what was delivered before a seek, which it would undo.
+     * Rejects a commit for messages that were delivered before a seek, because it would undo the seek.
      *
      * @throws BrokerException {@link Reason#COMMIT_FENCED}
      */
@@ -295,7 +304,7 @@ public final class Subscriptions {
     }
 
     /**
-     * Refuses a commit of who is no longer the partition's owner, or was it before a seek.
+     * Rejects a commit whose generation was ended by a reassignment or a seek.
      *
      * @throws BrokerException {@link Reason#COMMIT_FENCED}
      */
@@ -303,7 +312,7 @@ public final class Subscriptions {
         groups.requireCurrent(group, partition, generation);
     }
 
-    /** Ends group members that take no messages, as configured; to be called regularly. */
+    /** Ends group members that have accepted no messages for the stall timeout. Must be called periodically. */
     public void endStalled() {
         live.forEach((subscription, reader) -> {
             if (reader.request.hasGroup()
@@ -322,29 +331,35 @@ public final class Subscriptions {
                 Map.of("consumer_id", consumerId));
     }
 
-    /** Hands out the partitions of members that have not followed their group to this node; to be called regularly. */
+    /**
+     * Reassigns the partitions of members that did not rejoin in time after this node became their group coordinator.
+     * Must be called periodically.
+     */
     public void endWaits() {
         groups.endWaits(context.nanoTime());
     }
 
-    /** Some node has begun a generation of a partition in a group. */
+    /** Called when any node has stored a new generation for a group's partition. */
     public void assigned(String group, PartitionId partition) {
         groups.generationBegun(group, partition);
     }
 
-    /** Ends everything, with this reason, and takes nothing new. */
+    /** Ends all subscriptions with the given error, and rejects new subscriptions. */
     public void endAll(BrokerException reason) {
         closedFor = reason;
         live.keySet().forEach(subscription -> subscription.endLater(reason));
         completeIfAllEnded();
     }
 
-    /** Ends those that other nodes serve now; to be called when that may have changed. */
+    /**
+     * Ends the subscriptions that another node should now serve. Call this when coordinators or leaders may have
+     * changed.
+     */
     public void endElsewhere() {
         live.forEach((subscription, reader) -> homes.refusal(reader.request).ifPresent(subscription::endLater));
     }
 
-    /** Completes when {@link #endAll} has told the last subscriber. */
+    /** Returns a future that completes when {@link #endAll} has notified the last subscriber. */
     public CompletableFuture<Void> allEnded() {
         return allEnded.copy();
     }
@@ -359,7 +374,7 @@ public final class Subscriptions {
         return groups.hasMembers(group);
     }
 
-    /** The names of all groups that have members now. */
+    /** Returns the names of all groups that currently have members. */
     public Set<String> groupsWithMembers() {
         return groups.names();
     }
@@ -368,7 +383,7 @@ public final class Subscriptions {
         return groups.describe(group);
     }
 
-    /** How many subscriptions are sent messages by this node. */
+    /** Returns the number of subscriptions to which this node sends messages. */
     public int count() {
         return sending.get();
     }

@@ -4,22 +4,25 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import java.util.List;
 
-/** A partition while one subscriber has it. */
+/** The assignment of one partition to one subscriber. */
 public interface Tenure {
 
     Topic topic();
 
     PartitionId partition();
 
-    /** Rises with each assignment of the partition in a consumer group. */
+    /** Returns the generation, which increases each time the partition is assigned within a consumer group. */
     long generation();
 
-    /** The next offset that the subscriber is sent. */
+    /** Returns the next offset to be sent to the subscriber. */
     long position();
 
-    /** What the group was sent of the partition before, and has not committed. */
+    /** Returns the uncommitted offset ranges that were sent to the partition's previous owners. */
     List<DeliveryAttempts.Run> earlier();
 
-    /** Says that feeds have sent an {@link Assignee} the messages below this offset; by one thread at a time, until the release. */
+    /**
+     * Records that fetch sessions have sent an {@link Assignee} all messages below this offset. May be called by one
+     * thread at a time, until the partition is released.
+     */
     void fed(long nextOffset);
 }

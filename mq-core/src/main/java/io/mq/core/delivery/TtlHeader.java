@@ -4,8 +4,8 @@ import io.mq.core.message.Expiry;
 import java.nio.ByteBuffer;
 
 /**
- * Tells from a few bytes that a record has no time to live of its own, so that it need not be decoded. Whatever is not
- * laid out as {@link io.mq.batch.RecordCodec} writes it may have one.
+ * A fast check for whether an encoded record may have a TTL header, so that most records need not be decoded. The check
+ * is conservative: it returns true for any layout that {@link io.mq.batch.RecordCodec} would not write.
  */
 final class TtlHeader {
 
@@ -14,7 +14,7 @@ final class TtlHeader {
     private static final byte KEY = 0x32;
     private static final byte NAME = 0x0A;
 
-    /** A length in a batch has at most four groups of seven bits. */
+    /** A length within a batch is a varint of at most four bytes, with seven bits each. */
     private static final int LENGTH_BITS_MAX = 28;
 
     private TtlHeader() {}

@@ -1,2 +1,2 @@
-/** Messages on their way out: subscriptions, consumer groups, who reads what. */
+/** Delivers messages to log consumers: subscriptions, consumer group membership and partition assignment. */
 package io.mq.core.delivery;

@@ -3,15 +3,15 @@ package io.mq.core.filter;
 import io.mq.batch.Record;
 import java.nio.charset.StandardCharsets;
 
-/** What a filter sees of a message. */
+/** The message that a filter is evaluated against. */
 record Candidate(Record record, long appendTimeMillis, long attempt) {
 
-    /** The value of the last header of this name, or null. */
+    /** Returns the value of the last header with this name, or null if there is none. */
     String header(String name) {
         return record.lastHeaderValue(name);
     }
 
-    /** Null where the message has none. */
+    /** Returns the key decoded as UTF-8, or null if the message has no key. */
     String key() {
         return record.key()
                 .map(key -> StandardCharsets.UTF_8.decode(key.duplicate()).toString())

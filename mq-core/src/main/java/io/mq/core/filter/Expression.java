@@ -1,9 +1,9 @@
 package io.mq.core.filter;
 
-/** A part of a filter. */
+/** A node in the expression tree of a filter. */
 @FunctionalInterface
 interface Expression {
 
-    /** A String, Long, Double or Boolean; null for what is missing or unknown. */
+    /** Evaluates the expression to a String, Long, Double or Boolean. Returns null for a missing or unknown value. */
     Object of(Candidate message);
 }

@@ -2,12 +2,17 @@ package io.mq.core.filter;
 
 import io.mq.batch.Record;
 
-/** A message selector (Jakarta Messaging 3.1, section 3.8.1) over headers, key, time and attempt. Immutable. */
+/**
+ * A message selector (Jakarta Messaging 3.1, section 3.8.1) over a message's headers, key, timestamp and delivery
+ * attempt. Immutable.
+ */
 public final class Filter {
 
     public static final Filter ALL = new Filter("", message -> true);
 
-    /** Room for a list of a hundred UUIDs. It bounds the work for each message, too. */
+    /**
+     * The maximum filter length. It allows a list of a hundred UUIDs, and also bounds the evaluation cost per message.
+     */
     static final int LENGTH_MAX = 4096;
 
     private final String text;
@@ -19,8 +24,9 @@ public final class Filter {
     }
 
     /**
-     * @param text blank for {@link #ALL}
-     * @throws io.mq.core.error.BrokerException {@code INVALID_FIELD}, with the {@code position} of the error, from 1
+     * Parses a selector. A blank text yields {@link #ALL}.
+     *
+     * @throws io.mq.core.error.BrokerException {@code INVALID_FIELD}, with the 1-based {@code position} of the error
      */
     public static Filter parse(String text) {
         if (text.isBlank()) {
@@ -32,7 +38,7 @@ public final class Filter {
         return new Filter(text, new Parser(text).parse());
     }
 
-    /** As it was given; empty for {@link #ALL}. */
+    /** Returns the source text, which is empty for {@link #ALL}. */
     public String text() {
         return text;
     }
@@ -42,9 +48,10 @@ public final class Filter {
     }
 
     /**
-     * Whether the condition is true of a message, and neither false nor unknown. Never throws.
+     * Returns true if the condition evaluates to true for the message, and false if it is false or unknown. Never
+     * throws.
      *
-     * @param attempt 1 for the first delivery
+     * @param attempt the delivery attempt, starting at 1
      */
     public boolean matches(Record record, long appendTimeMillis, int attempt) {
         return Boolean.TRUE.equals(Values.truth(condition.of(new Candidate(record, appendTimeMillis, attempt))));

@@ -4,28 +4,29 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The pattern of a LIKE. It looks at each character of a text once, however many wildcards it has: bit n of the state
- * says that the first n characters of the pattern have matched (shift-and, after Baeza-Yates and Gonnet).
+ * Matches the pattern of a LIKE operator with the shift-and algorithm (Baeza-Yates and Gonnet). It reads each input
+ * character once, regardless of the number of wildcards. Bit n of the state is set if the first n characters of the
+ * pattern have matched.
  */
 final class LikePattern {
 
     static final int NO_ESCAPE = -1;
 
-    /** Keeps the state within four words. */
+    /** The maximum pattern length, which keeps the state within four {@code long} words. */
     private static final int LENGTH_MAX = 255;
 
-    /** For each character, the bits that it leads to. */
+    /** Maps each literal character to a bit mask of its positions in the pattern. */
     private final Map<Integer, long[]> literals = new HashMap<>();
 
-    /** The bits that any character leads to: {@code _}. */
+    /** A bit mask of the positions of the {@code _} wildcard, which matches any one character. */
     private final long[] any;
 
-    /** The bits that stay set: {@code %}. */
+    /** A bit mask of the positions followed by {@code %}. Once set in the state, these bits stay set. */
     private final long[] staying;
 
     private final int last;
 
-    /** @throws IllegalArgumentException with words for whoever wrote the pattern */
+    /** @throws IllegalArgumentException if the pattern is invalid; the message is meant for the user */
     LikePattern(String pattern, int escape) {
         int[] characters = pattern.codePoints().toArray();
         if (characters.length > LENGTH_MAX) {

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Turns a filter into an expression, and refuses operands that can never fit their operator.
+ * Parses a filter into an expression tree, and rejects operands whose type can never match their operator.
  *
  * <pre>
  * or        = and {OR and}
@@ -24,11 +24,14 @@ import java.util.function.Supplier;
  * signed    = (+ | -) signed | literal | name | ( or )
  * </pre>
  *
- * Filters are stored as text: what this class has accepted once it has to accept for good.
+ * Filters are stored as text, so later versions must accept every filter that this parser accepts.
  */
 final class Parser {
 
-    /** More than people write, and little of a thread's stack. Chains of operators are loops and do not count. */
+    /**
+     * The maximum nesting depth: enough for real filters, and safe for the stack. Operator chains are parsed in loops
+     * and do not count.
+     */
     private static final int DEPTH_MAX = 32;
 
     private static final Map<String, IntPredicate> ORDERS = Map.of(
@@ -38,7 +41,7 @@ final class Parser {
         CONDITION("a condition"),
         NUMBER("a number"),
         TEXT("text"),
-        /** A header or the key, which may read as any of the others. */
+        /** A header or the key, whose value can be interpreted as any of the other types. */
         ANY("a name");
 
         private final String words;
@@ -53,7 +56,10 @@ final class Parser {
     private final Tokens tokens;
     private int depth;
 
-    /** Whether something was subtracted: {@code content-type} reads as that. */
+    /**
+     * Whether a subtraction was parsed. Errors then include a hint, because an unquoted name such as
+     * {@code content-type} parses as a subtraction.
+     */
     private boolean subtracted;
 
     Parser(String text) {
@@ -84,7 +90,10 @@ final class Parser {
         return new Term(Type.CONDITION, first.place(), decidedBy(operator.equals("OR"), parts));
     }
 
-    /** OR is decided by one part that is true, AND by one that is false, whatever else is unknown. */
+    /**
+     * Builds an OR ({@code decisive} is true) or an AND (false) with three-valued logic. One operand with the decisive
+     * value determines the result, even if other operands are unknown.
+     */
     private static Expression decidedBy(boolean decisive, List<Expression> parts) {
         return message -> {
             Boolean result = !decisive;
@@ -114,7 +123,7 @@ final class Parser {
         return negated ? message -> Values.not(condition.of(message)) : condition;
     }
 
-    /** Null where none follows. */
+    /** Parses the predicate that follows {@code left}, or returns null if there is none. */
     private Expression predicateOf(Term left) {
         if (tokens.isAt("=") || tokens.isAt("<>") || tokens.isAt("!=")) {
             return equality(left, tokens.take().equals("="), sum());
@@ -125,7 +134,8 @@ final class Parser {
         if (tokens.tryTake("IS")) {
             boolean present = tokens.tryTake("NOT");
             tokens.expect("NULL");
-            // Else `trace-id IS NULL` would be true of every message.
+            // Reject arithmetic here. Otherwise `trace-id IS NULL` would parse as a subtraction and match every
+            // message.
             if (left.value() instanceof Calculation) {
                 require(Type.ANY, left);
             }
@@ -306,7 +316,7 @@ final class Parser {
         return tokens.take();
     }
 
-    /** A literal as Java writes it. */
+    /** Parses a numeric literal in Java syntax. */
     private Number number(String sign) {
         int place = tokens.place();
         if (tokens.kind() != Kind.NUMBER) {

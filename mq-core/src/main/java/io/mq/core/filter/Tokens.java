@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The words of a filter, one after the other. */
+/** The tokenizer for filters. */
 final class Tokens {
 
     enum Kind {
-        /** An operator, a mark, or a keyword in upper case. */
+        /** An operator, a punctuation mark, or a keyword converted to upper case. */
         SYMBOL,
         NAME,
         QUOTED_NAME,
@@ -27,7 +27,7 @@ final class Tokens {
     private static final Pattern NUMBER = Pattern.compile(Values.DECIMAL + "[.\\w]*+");
     private static final Pattern SYMBOL = Pattern.compile("<>|<=|>=|!=|[-+*/=<>(),]");
 
-    /** Enough to find the place by eye. */
+    /** The number of characters that an error message quotes from the filter. */
     private static final int EXCERPT_LENGTH = 20;
 
     private final String text;
@@ -45,7 +45,7 @@ final class Tokens {
         return kind;
     }
 
-    /** The index at which the next token begins. */
+    /** Returns the index at which the next token begins. */
     int place() {
         return start;
     }
@@ -54,7 +54,7 @@ final class Tokens {
         return kind == Kind.SYMBOL && value.equals(symbol);
     }
 
-    /** The next token, without its quotes. */
+    /** Consumes the next token and returns its text without quotes. */
     String take() {
         String taken = value;
         advance();

@@ -3,21 +3,26 @@ package io.mq.core.filter;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
-/** What operators make of values. Text counts as a number or a truth value where it meets one and reads as one. */
+/**
+ * Implements the operators and type conversions of filters. A string is converted to a number or a boolean when the
+ * operation needs that type and the string can be parsed as such.
+ */
 final class Values {
 
-    /** Digits with a fraction, an exponent, both or neither. */
+    /** Matches an unsigned decimal number with an optional fraction and exponent. */
     static final String DECIMAL = "(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?+";
 
     private static final Pattern WHOLE = Pattern.compile("[+-]?\\d{1,19}");
     private static final Pattern NUMBER = Pattern.compile("[+-]?" + DECIMAL);
 
-    /** Far more than a double tells apart. Longer text is not worth parsing for each message. */
+    /**
+     * Longer strings are not parsed as numbers, to bound the cost per message. This far exceeds a double's precision.
+     */
     private static final int NUMBER_LENGTH_MAX = 64;
 
     private Values() {}
 
-    /** Null where the value is neither true nor false. */
+    /** Converts a value to a boolean, or returns null if that is not possible. */
     static Boolean truth(Object value) {
         if (value instanceof String text && (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"))) {
             return Boolean.valueOf(text);
@@ -30,7 +35,7 @@ final class Values {
         return truth == null ? null : !truth;
     }
 
-    /** Null where the value is no number. */
+    /** Converts a value to a number, or returns null if that is not possible. */
     static Number number(Object value) {
         if (!(value instanceof String text) || text.length() > NUMBER_LENGTH_MAX) {
             return value instanceof Number number ? number : null;
@@ -45,7 +50,7 @@ final class Values {
         return NUMBER.matcher(text).matches() ? Double.valueOf(text) : null;
     }
 
-    /** @param wanted true for {@code =}, false for {@code <>}; both are false of unlike values */
+    /** @param wanted true for {@code =}, false for {@code <>}; both operators yield false for incompatible types */
     static Boolean equal(Object left, Object right, boolean wanted) {
         if (left == null || right == null) {
             return null;
@@ -61,7 +66,7 @@ final class Values {
         return left.equals(right) == wanted;
     }
 
-    /** @param wanted is given what a comparator answers */
+    /** @param wanted tests the comparison result, which is negative, zero or positive */
     static Boolean ordered(Object left, Object right, IntPredicate wanted) {
         if (left == null || right == null) {
             return null;
@@ -71,11 +76,14 @@ final class Values {
         if (a instanceof Long x && b instanceof Long y) {
             return wanted.test(x.compareTo(y));
         }
-        // Adding zero turns -0.0 into 0.0, which Double.compare would tell apart.
+        // Adding zero turns -0.0 into 0.0, because Double.compare treats the two as different.
         return a != null && b != null && wanted.test(Double.compare(a.doubleValue() + 0.0, b.doubleValue() + 0.0));
     }
 
-    /** Null where an operand or the result is no number. Whole numbers that would overflow go on as doubles. */
+    /**
+     * Applies an arithmetic operator. Returns null if an operand is not a number or the result is not finite. An
+     * integer operation that overflows returns a double.
+     */
     static Number calculate(Object left, char operator, Object right) {
         Number a = number(left);
         Number b = number(right);

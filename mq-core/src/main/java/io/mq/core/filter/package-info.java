@@ -1,2 +1,5 @@
-/** Which messages a group wants: message selectors, parsed once and asked for each message. */
+/**
+ * Message selectors, which choose the messages that a consumer group receives. A selector is parsed once and evaluated
+ * for each message.
+ */
 package io.mq.core.filter;

@@ -5,7 +5,7 @@ import io.mq.core.error.Reason;
 import java.time.Duration;
 import java.util.Map;
 
-/** Refuses what a client gives beyond a field's bounds, with {@link Reason#INVALID_FIELD}. */
+/** Range checks for request fields. A value out of range is rejected with {@link Reason#INVALID_FIELD}. */
 public final class Bounds {
     private Bounds() {}
 
@@ -17,9 +17,9 @@ public final class Bounds {
     }
 
     /**
-     * Answers the span in whole milliseconds, which is how it is stored.
+     * Checks a duration and returns it truncated to milliseconds, the precision at which it is stored.
      *
-     * @param bounds both of them in words
+     * @param bounds the allowed range as text, for the error message
      */
     public static Duration require(String field, Duration value, Duration min, Duration max, String bounds) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {

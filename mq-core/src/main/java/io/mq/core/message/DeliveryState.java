@@ -2,25 +2,25 @@ package io.mq.core.message;
 
 import java.util.Locale;
 
-/** What a message is to a consumer group. Stored by position: a new constant comes last. */
+/** The state of a message from a consumer group's point of view. Stored by ordinal, so add new constants at the end. */
 public enum DeliveryState {
     READY,
-    /** In a log group: sent and not committed. */
+    /** Held by a consumer. In a log group, this means sent but not yet committed. */
     LEASED,
     DELAYED,
-    /** Behind an earlier message of its key. */
+    /** Waiting for an earlier message with the same key. */
     BLOCKED,
     PARKED,
     DEAD,
     DONE,
     FILTERED,
     EXPIRED,
-    /** By a seek, by where the group began, or by hand. */
+    /** Skipped by a seek, by the group's start position, or by an operator. */
     SKIPPED,
-    /** Taken by retention before it was delivered. */
+    /** Deleted by retention before it was delivered. */
     REMOVED;
 
-    /** As people write it. */
+    /** Returns the lower-case name that users see. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

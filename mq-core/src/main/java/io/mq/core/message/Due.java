@@ -5,14 +5,14 @@ import io.mq.core.error.Reason;
 import java.time.Duration;
 import java.time.Instant;
 
-/** When a message is to join its topic. */
+/** The time at which a published message is appended to its topic: after a delay, or at a given instant. */
 public sealed interface Due {
     Due NOW = new After(Duration.ZERO);
 
     /**
-     * How long it has to wait; zero where its time has passed.
+     * Returns the remaining delay, or zero if the due time has passed.
      *
-     * @throws BrokerException {@link Reason#INVALID_FIELD} for more than a year
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the delay is negative or longer than 366 days
      */
     Duration from(Instant now);
 

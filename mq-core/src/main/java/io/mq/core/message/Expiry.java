@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** From when on a message is not delivered any more. Times are milliseconds since 1970. */
+/** Computes the time after which a message is no longer delivered. Times are in milliseconds since the Unix epoch. */
 public final class Expiry {
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Has a message's time to live in milliseconds. A value that is no positive number means nothing. */
+    /** The header that holds a message's TTL in milliseconds. A value that is not a positive integer is ignored. */
     public static final String HEADER = Record.TTL_HEADER;
 
     private static final Pattern MILLIS = Pattern.compile("[1-9][0-9]{0,14}");
@@ -19,16 +19,19 @@ public final class Expiry {
 
     private Expiry() {}
 
-    /** By the topic's time to live alone. */
+    /** Returns the expiry time based only on the topic's TTL. */
     public static long of(Topic topic, long appendTimeMillis) {
         Duration ttl = topic.config().lifetime().ttl().orElse(Duration.ZERO);
         return ttl.isZero() ? NEVER : appendTimeMillis + ttl.toMillis();
     }
 
-    /** By the shorter of the topic's and the message's time to live. A dead letter's own does not count. */
+    /**
+     * Returns the expiry time based on the shorter of the topic's and the message's TTL. The TTL header of a dead
+     * letter is ignored.
+     */
     public static long of(Topic topic, Record record, long appendTimeMillis) {
         long expiry = of(topic, appendTimeMillis);
-        // Spares decoding very many headers.
+        // Avoids decoding all headers of a record that has no TTL header.
         if (record.lastHeaderValue(HEADER) == null) {
             return expiry;
         }
@@ -42,7 +45,11 @@ public final class Expiry {
         return expiry;
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /**
+     * Returns the record with a TTL header added.
+     *
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the TTL is out of range
+     */
     public static Record withTtl(Record record, Duration ttl) {
         return record.with(List.of(
                 new Record.Header(HEADER, Long.toString(requireTtl("ttl", ttl).toMillis()))));

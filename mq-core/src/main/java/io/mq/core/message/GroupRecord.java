@@ -2,14 +2,14 @@ package io.mq.core.message;
 
 import java.time.Instant;
 
-/** A consumer group as the catalog knows it. A group that has offsets and no record reads its topics as logs. */
+/** The catalog entry of a consumer group. A group that has committed offsets but no entry is a log group. */
 public record GroupRecord(String name, Kind kind, Instant createdAt) {
 
     /** How a group reads its topics. Stored by name. */
     public enum Kind {
-        /** In order, one member to a partition, by committed offset. */
+        /** Each partition is read in order by one member, and progress is a committed offset. */
         LOG,
-        /** Each message is leased to one member, and settled by itself. */
+        /** Each message is leased to one member and settled individually. */
         QUEUE
     }
 }

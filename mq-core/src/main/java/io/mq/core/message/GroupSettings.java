@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How a consumer group reads. All but kind and filter are for queue groups.
+ * The settings of a consumer group. Only {@code kind} and {@code filter} apply to log groups.
  *
- * @param filter a message selector; empty for all messages
- * @param prefetch how many unsettled messages a subscriber holds that has no say in it
+ * @param filter a message selector, or the empty string for all messages
+ * @param prefetch the maximum number of unsettled messages for a subscriber that cannot set its own limit
  */
 public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease, int prefetch, RetryPolicy retries) {
     public static final int PREFETCH_MAX = 100_000;
@@ -16,7 +16,7 @@ public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease
     public static final GroupSettings DEFAULTS =
             new GroupSettings(GroupRecord.Kind.LOG, "", Duration.ofSeconds(30), 10, RetryPolicy.DEFAULTS);
 
-    /** What is empty stays as it is. */
+    /** A partial update of the settings. An empty field leaves that setting unchanged. */
     public record Change(
             Optional<GroupRecord.Kind> kind,
             Optional<String> filter,
@@ -28,7 +28,7 @@ public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease
             Optional<RetryPolicy.AfterLastAttempt> afterLastAttempt,
             Optional<Integer> brakePercent) {
 
-        /** Whether it says something that only a queue group has. */
+        /** Returns whether the change includes a setting that only queue groups have. */
         public boolean isForQueues() {
             return Stream.of(lease, prefetch, maxAttempts, backoff, backoffMax, afterLastAttempt, brakePercent)
                     .anyMatch(Optional::isPresent);

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The side logs that a partition may have, in its shard and under its topic's key. Scheduled messages lie by how long they wait,
- * so that one for next year keeps no disk for those of the next minute. Stored by position.
+ * The kinds of side log that a partition can have. A side log is in the partition's shard and is encrypted with the
+ * topic's key. Scheduled messages are split by delay, so that a message due next year does not keep the segments of
+ * short-delay messages on disk. Stored by ordinal.
  */
 public enum Lane {
-    /** Copies of what queue groups still need when retention comes, and edited messages. */
+    /** Holds edited messages, and copies of messages that queue groups still need after retention deletes them. */
     KEPT(Duration.ZERO),
     MINUTE(Duration.ofMinutes(1)),
     HOUR(Duration.ofHours(1)),
@@ -16,7 +17,7 @@ public enum Lane {
     MONTH(Duration.ofDays(31)),
     YEAR(Duration.ofDays(366));
 
-    /** How many there is room for in the number of a {@link PartitionId}. */
+    /** The number of side logs per partition that a {@link PartitionId} can encode. */
     static final int MAX = 16;
 
     private final Duration delayMax;
@@ -29,7 +30,7 @@ public enum Lane {
         return delayMax;
     }
 
-    /** @param log a side log */
+    /** Returns the kind of the given side log. */
     public static Lane of(PartitionId log) {
         return Arrays.stream(values())
                 .filter(lane -> log.main().side(lane).equals(log))
@@ -37,7 +38,7 @@ public enum Lane {
                 .orElseThrow();
     }
 
-    /** @param delay more than zero */
+    /** Returns the side log for messages scheduled with the given delay, which must be positive. */
     public static Lane of(Duration delay) {
         return Arrays.stream(values())
                 .filter(lane -> delay.compareTo(lane.delayMax) <= 0)

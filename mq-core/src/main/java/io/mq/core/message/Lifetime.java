@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a topic says, beside its retention, of how long messages count.
+ * The topic settings, other than retention limits, that control how long messages are delivered and kept.
  *
- * @param ttl for how long a message is delivered, in whole milliseconds; zero for as long as it is kept
- * @param keepUnsettled whether retention waits for what a queue group has not settled
+ * @param ttl how long a message can be delivered, in whole milliseconds; zero means as long as it is stored
+ * @param keepUnsettled whether retention keeps messages that a queue group has not settled
  */
 public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) {
     public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
 
-    /** Of the stored form: milliseconds 8, then 1 for the flag; -1 for what is unset. */
+    /** The serialized size: 8 bytes for the TTL in milliseconds, then 1 byte for the flag. An unset value is -1. */
     public static final int BYTES = 9;
 
     public Lifetime {

@@ -1,8 +1,8 @@
 package io.mq.core.message;
 
 /**
- * The name of a stored message: {@code <topic id>-<partition>-<offset>}. Unique for the life of a data directory, since
- * ids of topics are never used again, and needs no room in the log.
+ * Formats the id of a stored message: {@code <topic id>-<partition>-<offset>}. The id is unique within a data directory
+ * because topic ids are never reused. It is derived, so it takes no space in the log.
  */
 public final class MessageId {
 

@@ -5,13 +5,13 @@ import io.mq.core.error.Reason;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rule for every name that a client chooses: topics, consumer groups, consumer ids. */
+/** Validates the names that clients choose for topics, consumer groups and consumers. */
 public final class Names {
 
-    /** What a file system lets a directory entry have, less room for what the storage adds. */
+    /** The maximum name length: the file system's limit for a file name, minus space for the storage layer's suffix. */
     public static final int CHARS_MAX = 249;
 
-    /** A topic's dead letters go to the topic of this name behind its own. */
+    /** Appended to a topic's name to form the name of its dead-letter topic. */
     public static final String DEAD_LETTER_SUFFIX = ".dlq";
 
     private Names() {}
@@ -19,9 +19,9 @@ public final class Names {
     /**
      * Returns {@code name} if it is valid.
      *
-     * @param field the request's field, for the error's text
-     * @param charsMax the configured bound, 1 to {@link #CHARS_MAX}
-     * @throws BrokerException {@link Reason#INVALID_NAME}
+     * @param field the name of the request field, for the error message
+     * @param charsMax the configured maximum length, 1 to {@link #CHARS_MAX}
+     * @throws BrokerException {@link Reason#INVALID_NAME} if the name is not valid
      */
     public static String requireValid(String field, String name, int charsMax) {
         if (isValid(name, charsMax)) {
@@ -35,7 +35,7 @@ public final class Names {
                 Map.of("field", field));
     }
 
-    /** The name of the topic whose dead letters a topic of this name has. */
+    /** Returns the source topic's name for a dead-letter topic, or empty for any other topic. */
     public static Optional<String> originOfDeadLetters(String topic) {
         return topic.endsWith(DEAD_LETTER_SUFFIX)
                 ? Optional.of(topic.substring(0, topic.length() - DEAD_LETTER_SUFFIX.length()))

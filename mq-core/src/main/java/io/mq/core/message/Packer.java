@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes fields in few bytes, for {@link Unpacker}. A number has seven bits in each byte, the lowest first, and its sign in its
- * lowest bit, as protobuf's sint64. Texts, bytes and lists have their length before them; a constant is its position in its enum.
+ * Serializes fields in a compact binary format that {@link Unpacker} reads. Numbers are zigzag varints, like protobuf's
+ * sint64: seven bits per byte, lowest bits first, with the sign in the lowest bit. Strings, byte arrays and lists are
+ * prefixed with their length. Enum constants are written as their ordinal.
  */
 public final class Packer {
-    /** Null where bytes are only counted. */
+    /** The output buffer, or null if this packer only counts bytes. */
     private final ByteBuffer target;
 
     private int size;
@@ -33,12 +34,15 @@ public final class Packer {
         return bytes.flip();
     }
 
-    /** A text as it is unpacked, which has no half of a surrogate pair. Who proposes a command has to apply what the others do. */
+    /**
+     * Returns the string as it will be after deserialization, that is, with unpaired surrogates replaced. The node that
+     * proposes a command must apply the same value as the replicas that deserialize it.
+     */
     public static String asStored(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    /** The same, cut to so many characters. */
+    /** Like {@link #asStored(String)}, but first truncates the string to {@code charsMax} characters. */
     public static String asStored(String text, int charsMax) {
         return text.isEmpty() ? text : asStored(text.substring(0, Math.min(text.length(), charsMax)));
     }

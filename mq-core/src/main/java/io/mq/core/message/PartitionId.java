@@ -1,14 +1,14 @@
 package io.mq.core.message;
 
 /**
- * A partition of one incarnation of a topic.
+ * Identifies a partition of a topic, or a side log of a partition.
  *
- * @param topicId the catalog's number for the topic; never used again after a delete, so that a topic recreated under
- *     the same name is another one
- * @param partition 0 to the topic's partitions - 1; negative for a {@linkplain Lane side log} of one of those
+ * @param topicId the topic's id in the catalog. Ids are never reused, so a topic that is deleted and recreated with the
+ *     same name has a different id.
+ * @param partition the zero-based partition number; negative for a {@linkplain Lane side log}
  */
 public record PartitionId(int topicId, int partition) implements Comparable<PartitionId> {
-    /** A prime above any number of partitions. */
+    /** A prime that is larger than any partition count. */
     private static final int HASH_FACTOR = 1_000_003;
 
     public PartitionId side(Lane lane) {
@@ -19,17 +19,20 @@ public record PartitionId(int topicId, int partition) implements Comparable<Part
         return partition < 0;
     }
 
-    /** The partition that a side log belongs to; of a partition, itself. */
+    /** Returns the partition that owns this side log, or this id if it is not a side log. */
     public PartitionId main() {
         return isSide() ? new PartitionId(topicId, ~partition / Lane.MAX) : this;
     }
 
-    /** {@code 3} for a partition, {@code 3.1} for a side log of it. */
+    /** Returns the display name, such as {@code 3} for a partition or {@code 3.1} for one of its side logs. */
     public String name() {
         return isSide() ? main().partition + "." + ~partition % Lane.MAX : Integer.toString(partition);
     }
 
-    /** A hash of a group and this partition. A record's own is the same for partition 31 of "g1" and partition 0 of "g2". */
+    /**
+     * Returns a hash of a group name and this partition. The default hash of a Java record collides too easily, for
+     * example for partition 31 of "g1" and partition 0 of "g2".
+     */
     public int hashWith(String group) {
         return (group.hashCode() * HASH_FACTOR + topicId) * HASH_FACTOR + partition;
     }

@@ -1,8 +1,8 @@
 package io.mq.core.message;
 
-/** Where a record is stored: in a partition's log, or in one of its side logs. */
+/** The location of a record: an offset in a partition's log or in one of its side logs. */
 public record Place(PartitionId log, long offset) {
-    /** Whether it is gone once a log starts at this offset. */
+    /** Returns whether this record is deleted when the given log is truncated to begin at {@code start}. */
     public boolean isBefore(PartitionId truncated, long start) {
         return log.equals(truncated) && offset < start;
     }

@@ -6,33 +6,34 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Which shards hold the partitions of a topic.
+ * Maps the partitions of a topic to shards.
  *
- * <p>Stored as the number of partitions 4, and for each the number of its parts 4, then each part's first offset 8 and shard 4.
+ * <p>Serialized as the partition count (4 bytes), followed for each partition by its number of parts (4 bytes) and each
+ * part's first offset (8 bytes) and shard (4 bytes).
  *
- * @param partitions the parts of each partition, oldest first; new messages go to the last
+ * @param partitions the parts of each partition, oldest first; new messages go to the last part
  */
 public record Placement(List<List<Part>> partitions) {
 
     public static final Placement NONE = new Placement(List.of());
 
-    /** A shard holds a partition from this offset up to that of the next part. */
+    /** The offset range of a partition that one shard holds. It extends from {@code fromOffset} to the next part. */
     public record Part(long fromOffset, int shard) {}
 
     public Placement {
         partitions = partitions.stream().map(List::copyOf).toList();
     }
 
-    /** The shard that takes a partition's new messages. */
+    /** Returns the shard that receives a partition's new messages. */
     public int shardOf(int partition) {
         List<Part> parts = partitions.get(partition);
         return parts.get(parts.size() - 1).shard();
     }
 
     /**
-     * The placement of so many partitions. Those that are placed stay; new ones are dealt out to the shards in turn, from one
-     * that the topic's id gives, so that topics of one partition are spread too. Topics that were stored without a placement
-     * lie where this puts them: the rule must not change for those.
+     * Returns a placement for {@code count} partitions. Existing partitions keep their shards. New partitions are
+     * assigned round-robin, starting at a shard derived from the topic id so that single-partition topics are spread
+     * too. This rule must not change, because it also locates topics that were stored without a placement.
      */
     Placement resized(int count, int topicId, int shards) {
         if (count == partitions.size()) {

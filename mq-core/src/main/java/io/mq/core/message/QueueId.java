@@ -1,6 +1,6 @@
 package io.mq.core.message;
 
-/** A partition as one queue group works on it. */
+/** Identifies a queue: the combination of a queue group and a partition. */
 public record QueueId(String group, PartitionId partition) {
     @Override
     public boolean equals(Object other) {

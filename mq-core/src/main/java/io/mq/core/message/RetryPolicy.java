@@ -3,17 +3,19 @@ package io.mq.core.message;
 import java.time.Duration;
 
 /**
- * What a queue group does with messages that fail.
+ * Defines how a queue group handles failed messages.
  *
- * @param backoff after the first failed attempt; doubled after each further one, up to {@code backoffMax}
- * @param brakePercent a partition pauses where a larger share of its recent keys than this have failed for good
+ * @param backoff the delay after the first failed attempt; it doubles with each further failure, up to
+ *     {@code backoffMax}
+ * @param brakePercent the circuit breaker pauses a partition when more than this percentage of its recent keys have
+ *     failed permanently
  */
 public record RetryPolicy(
         int maxAttempts, Duration backoff, Duration backoffMax, AfterLastAttempt afterLastAttempt, int brakePercent) {
     public static final RetryPolicy DEFAULTS =
             new RetryPolicy(5, Duration.ofSeconds(1), Duration.ofMinutes(5), AfterLastAttempt.DEAD_LETTER, 80);
 
-    /** Stored by position. */
+    /** What happens to a message when its last attempt fails. Stored by ordinal. */
     public enum AfterLastAttempt {
         DEAD_LETTER,
         PARK_KEY
@@ -29,7 +31,11 @@ public record RetryPolicy(
         }
     }
 
-    /** @param dice any number; it varies the answer by 20 % either way */
+    /**
+     * Returns the delay before the next attempt.
+     *
+     * @param dice any number; it determines a jitter of up to 20 % in either direction
+     */
     public long backoffMillis(int failedAttempts, long dice) {
         long millis = backoff.toMillis();
         for (int attempt = 1; attempt < failedAttempts && millis < backoffMax.toMillis(); attempt++) {

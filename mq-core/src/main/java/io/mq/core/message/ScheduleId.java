@@ -5,7 +5,7 @@ import io.mq.core.error.Reason;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The name of a message that is not due yet: {@code <topic id>-<partition>.<lane>-<offset in that side log>}. */
+/** Formats and parses the id of a scheduled message: {@code <topic id>-<partition>.<side log>-<offset in side log>}. */
 public final class ScheduleId {
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})-(\\d{1,7})\\.([1-5])-(\\d{1,18})");
 
@@ -15,7 +15,7 @@ public final class ScheduleId {
         return place.log().topicId() + "-" + place.log().name() + "-" + place.offset();
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the id is malformed */
     public static Place parse(String id) {
         Matcher parts = FORM.matcher(id);
         if (!parts.matches()) {

@@ -9,13 +9,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A topic as the catalog knows it. Immutable; an alteration makes a new one with the same id.
+ * The catalog entry of a topic. Immutable: altering a topic creates a new instance with the same id.
  *
- * @param id never used again after a delete
- * @param segmentBytes the size at which a partition's log starts a new segment; fixed at creation, since replicas that
- *     disagreed on it would store different files
- * @param shards to how many shards its new partitions are dealt out; fixed at creation
- * @param placement where its partitions are, those that it lacks dealt out; none with one shard, where all are in the first
+ * @param id never reused, even after the topic is deleted
+ * @param segmentBytes the size at which a partition's log starts a new segment; fixed at creation, because replicas
+ *     with different values would store different files
+ * @param shards the number of shards over which new partitions are distributed; fixed at creation
+ * @param placement the shard of each partition. The constructor places any missing partitions. With a single shard the
+ *     placement is empty, and all partitions are in shard 0.
  */
 public record Topic(
         int id,
@@ -31,13 +32,13 @@ public record Topic(
         placement = shards == 1 ? Placement.NONE : placement.resized(partitions, id, shards);
     }
 
-    /** A topic whose partitions have yet to be placed. */
+    /** Creates a topic with the default placement of partitions. */
     public Topic(
             int id, String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt, int shards) {
         this(id, name, partitions, config, segmentBytes, createdAt, shards, Placement.NONE);
     }
 
-    /** A topic that has all its partitions in one shard. */
+    /** Creates a topic whose partitions are all in one shard. */
     public Topic(int id, String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt) {
         this(id, name, partitions, config, segmentBytes, createdAt, 1);
     }
@@ -46,12 +47,12 @@ public record Topic(
         return new PartitionId(id, partition);
     }
 
-    /** The shard that holds a partition. */
+    /** Returns the shard that holds a partition. */
     public int shardOf(int partition) {
         return shards == 1 ? 0 : placement.shardOf(partition);
     }
 
-    /** This topic with more partitions or another configuration. */
+    /** Returns a copy with a new partition count and configuration. */
     public Topic with(int newPartitions, TopicConfig newConfig) {
         return new Topic(id, name, newPartitions, newConfig, segmentBytes, createdAt, shards, placement);
     }
@@ -60,7 +61,7 @@ public record Topic(
         return new Topic(id, name, partitions, config, segmentBytes, createdAt, shards, newPlacement);
     }
 
-    /** The partitions and all side logs that they may have. */
+    /** Returns the ids of all partitions and of all their possible side logs. */
     public Stream<PartitionId> logs() {
         return IntStream.range(0, partitions)
                 .mapToObj(this::partition)
@@ -69,8 +70,9 @@ public record Topic(
     }
 
     /**
-     * The partition of this topic that takes the dead letters of another's: the one of the same number, or else any in the same shard.
-     * Empty until this topic is {@link #mirroring} the other.
+     * Returns the partition of this dead-letter topic that receives the dead letters of a partition of {@code origin}.
+     * The two must be in the same shard, and the partition with the same number is preferred. The result may be empty
+     * until {@link #mirroring} has added the missing partitions.
      */
     public Optional<PartitionId> counterpart(Topic origin, int partition) {
         return partition >= partitions
@@ -81,7 +83,7 @@ public record Topic(
                         .findFirst();
     }
 
-    /** This topic with the partitions that it lacks to have a {@link #counterpart} for each of another's. */
+    /** Returns a copy with enough partitions to have a {@link #counterpart} for each partition of {@code origin}. */
     public Topic mirroring(Topic origin) {
         List<Integer> held = new ArrayList<>();
         for (int i = 0; i < Math.max(partitions, origin.partitions); i++) {

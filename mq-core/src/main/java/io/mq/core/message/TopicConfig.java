@@ -9,12 +9,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * What a topic sets for itself. An empty setting follows the broker's default, also when that changes later.
+ * The per-topic configuration overrides. An empty setting follows the broker's default, even if that changes later.
  *
- * @param retention how long a message is kept at least, in whole milliseconds; {@link #FOREVER} for no limit
- * @param retentionBytes how many stored bytes each partition keeps at least; {@link #UNLIMITED} for no limit
- * @param messageBytesMax the largest message that the topic accepts: key, payload and headers together
- * @param validateCompressed whether a compressed batch is restored and looked into before it is stored
+ * @param retention the minimum time that a message is kept, in whole milliseconds; {@link #FOREVER} for no limit
+ * @param retentionBytes the minimum number of stored bytes that each partition keeps; {@link #UNLIMITED} for no limit
+ * @param messageBytesMax the maximum size of a message, counting its key, payload and headers
+ * @param validateCompressed whether a compressed batch is decompressed and validated before it is stored
  */
 public record TopicConfig(
         Optional<Duration> retention,
@@ -30,7 +30,7 @@ public record TopicConfig(
 
     public TopicConfig {
         require("retention", retention.isEmpty() || isKeepable(retention.get()), "be from 1 ms to 2^63-1 ms");
-        // The journal keeps milliseconds; more here would not survive a restart.
+        // The journal stores milliseconds, so any finer precision would be lost at a restart.
         retention = retention.map(given -> Duration.ofMillis(given.toMillis()));
         require("retention_bytes", retentionBytes.isEmpty() || retentionBytes.getAsLong() > 0, "be positive");
         require("message_bytes_max", messageBytesMax.isEmpty() || messageBytesMax.getAsInt() > 0, "be positive");
@@ -44,7 +44,7 @@ public record TopicConfig(
         this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UNSET);
     }
 
-    /** The same as a client writes it: zero stands for no limit. */
+    /** Creates a configuration from a client's request, in which a retention of zero means no limit. */
     public static TopicConfig asked(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -57,12 +57,12 @@ public record TopicConfig(
                 validateCompressed);
     }
 
-    /** The retention as a client reads it: zero for no limit. */
+    /** Returns the retention time as reported to clients, with zero for no limit. */
     public Optional<Duration> shownRetention() {
         return retention.map(age -> age.equals(FOREVER) ? Duration.ZERO : age);
     }
 
-    /** The retained bytes as a client reads them: zero for no limit. */
+    /** Returns the retention size as reported to clients, with zero for no limit. */
     public OptionalLong shownRetentionBytes() {
         return retentionBytes.equals(OptionalLong.of(UNLIMITED)) ? OptionalLong.of(0) : retentionBytes;
     }
@@ -71,7 +71,7 @@ public record TopicConfig(
         return retention.compareTo(Duration.ofMillis(1)) >= 0 && retention.compareTo(FOREVER) <= 0;
     }
 
-    /** This configuration, changed where {@code change} says something. */
+    /** Returns a copy in which the settings present in {@code change} replace the current settings. */
     public TopicConfig with(TopicConfig change) {
         return new TopicConfig(
                 change.retention.or(() -> retention),

@@ -3,11 +3,11 @@ package io.mq.core.message;
 import java.nio.ByteBuffer;
 
 /**
- * A key that seals a topic's messages, wrapped by a master key: without that, nobody can use it.
+ * A key that encrypts a topic's messages. It is wrapped by a master key and cannot be used without that key.
  *
- * @param id no other one has it, whatever its topic
- * @param masterKeyId of the master key
- * @param wrapped never changed
+ * @param id unique across all topics
+ * @param masterKeyId the id of the master key that wraps this key
+ * @param wrapped the wrapped key bytes, which must not be modified
  */
 public record TopicKey(int topicId, long id, long masterKeyId, ByteBuffer wrapped) {
 
@@ -15,7 +15,7 @@ public record TopicKey(int topicId, long id, long masterKeyId, ByteBuffer wrappe
         this(topicId, id, masterKeyId, ByteBuffer.wrap(wrapped.clone()));
     }
 
-    /** The bytes, ready to be read. */
+    /** Returns a view of the wrapped key that has its own position. */
     @Override
     public ByteBuffer wrapped() {
         return wrapped.duplicate();

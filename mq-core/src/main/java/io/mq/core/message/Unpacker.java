@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads what {@link Packer} has written, and a checksum has vouched for. */
+/** Deserializes data written by {@link Packer}. The input is trusted, so its checksum must have been verified. */
 public final class Unpacker {
     private final ByteBuffer source;
 

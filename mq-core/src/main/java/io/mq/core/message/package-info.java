@@ -1,2 +1,2 @@
-/** What is sent to: topics, partitions, and the names that clients choose. */
+/** Value types for topics, partitions, consumer groups and their settings, and the rules for their names. */
 package io.mq.core.message;

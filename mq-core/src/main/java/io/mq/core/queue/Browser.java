@@ -18,14 +18,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Lists and searches what a queue group has in one topic. For a thread that may wait for the disk. */
+/** Lists and searches the messages of a queue group in one topic. Its methods may block on disk reads. */
 final class Browser {
-    /** A page ends after looking at so much, whatever it has found: the thread has others to serve. */
+    /**
+     * The maximum number of messages scanned for one page of results, so that a search does not monopolize the thread.
+     */
     private static final int LOOKED_AT_MAX = 10_000;
 
     private static final long LOOKED_AT_BYTES_MAX = 16 << 20;
 
-    /** Is listed in place of a damaged record. */
+    /** The placeholder that is listed instead of a damaged record. */
     private static final Record DAMAGED =
             new Record(Optional.empty(), ByteBuffer.allocate(0), List.of(new Record.Header("mq.damaged", "true")));
 
@@ -84,7 +86,7 @@ final class Browser {
                 .toList());
     }
 
-    /** Empty where retention has just taken it. */
+    /** Reads a message for a listing. Returns empty if retention has just deleted the record. */
     Optional<ListedMessage> show(Backlog backlog, Item item) {
         PartitionId partition = backlog.id().partition();
         Optional<Record> original = item.notes().isEdited()

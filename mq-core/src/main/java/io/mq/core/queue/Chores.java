@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Work that the leader of a partition does unasked, one step at a time for each thing.
+ * Runs the background tasks of a partition leader step by step, with at most one task per name and subject.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class Chores {
     private static final Logger LOG = System.getLogger(Chores.class.getName());
@@ -30,7 +30,11 @@ final class Chores {
         this.context = context;
     }
 
-    /** @param step runs where it may wait for the disk, and again as long as it answers true */
+    /**
+     * Starts a task unless it is already running.
+     *
+     * @param step runs on a thread that may block on the disk, and is repeated as long as it returns true
+     */
     void start(String name, Object subject, Supplier<CompletableFuture<Boolean>> step) {
         Chore chore = new Chore(name, subject);
         if (running.add(chore)) {
@@ -41,7 +45,8 @@ final class Chores {
     private void run(Chore chore, Supplier<CompletableFuture<Boolean>> step) {
         var unused = context.readAndSubmit(step).whenComplete((goesOn, failure) -> {
             if (failure != null) {
-                // Health tells of a full disk, damage or a missing leader already.
+                // Log expected failures at debug level: the health check already reports a full disk, corruption or a
+                // missing leader.
                 LOG.log(
                         Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
                         () -> "The %s of %s is put off".formatted(chore.name, chore.subject),

@@ -26,10 +26,10 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Copies records of a queue: to the dead letters, or out of retention's way. It reads them here and puts them into the command, so
- * that applying reads no disk. Doing so twice, or on two nodes, copies each once.
+ * Copies a queue's records to the dead-letter topic or to a side log. The records are read here and included in the
+ * command, so that applying the command needs no disk read. Copying is idempotent, even if two nodes attempt it.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class Copier {
     private static final Logger LOG = System.getLogger(Copier.class.getName());
@@ -40,7 +40,7 @@ final class Copier {
         this.context = context;
     }
 
-    /** Buries some of those that are dead and not among the dead letters; answers whether there were any. */
+    /** Copies one batch of dead messages to the dead-letter topic. The result is true if it made progress. */
     CompletableFuture<Boolean> bury(Topic topic, Backlog backlog) {
         if (backlog.count(Status.UNBURIED) == 0) {
             return CompletableFuture.completedFuture(false);
@@ -59,7 +59,10 @@ final class Copier {
                                 .orElseThrow())));
     }
 
-    /** Copies some of what keeps a log from starting at an offset; answers whether there was any. */
+    /**
+     * Copies one batch of the records that must be saved before the log can be truncated to {@code start}. The result
+     * is true if it made progress.
+     */
     CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
         return context.readAndSubmit(() -> copy(
                 topic,
@@ -71,7 +74,9 @@ final class Copier {
                 backlog.id().partition().side(Lane.KEPT)));
     }
 
-    /** Answers false where the message has changed since it was looked at. */
+    /**
+     * Stores an edited copy of a message. The result is false if the message has changed since {@code item} was read.
+     */
     CompletableFuture<Boolean> edit(Topic topic, QueueId queue, Item item, UnaryOperator<Record> change) {
         return context.readAndSubmit(() -> copy(
                 topic,
@@ -104,7 +109,8 @@ final class Copier {
                 if (purpose == Purpose.EDIT) {
                     throw e;
                 }
-                // Retention takes it as any message that no consumer has had. Other damaged ones wait for a person.
+                // A damaged message that no consumer has tried is dropped, like any untried message under retention.
+                // Other damaged messages wait for an operator.
                 if (DamageReport.isParkedAsDamaged(item)
                         && item.attempts() == 0
                         && item.notes().copy().isEmpty()) {
@@ -134,9 +140,12 @@ final class Copier {
         return context.submit(topic, queue, new CopyMessagesCommand(queue, purpose, sources, target, batch));
     }
 
-    /** Skips messages whose records are gone. They could never be delivered or copied, and would stop retention for good. */
+    /**
+     * Skips messages whose records no longer exist. They can never be delivered or copied, and would block retention
+     * forever.
+     */
     private CompletableFuture<Boolean> giveUp(Topic topic, QueueId queue, List<Item> items) {
-        // Looked up again, because a record is also gone from its old place once it has been copied.
+        // Look the messages up again, because a record may be missing only because it has been copied elsewhere.
         Optional<Backlog> present =
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
         List<Verdict> skips = items.stream()

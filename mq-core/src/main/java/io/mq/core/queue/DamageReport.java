@@ -19,9 +19,12 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Names the damaged messages of queues and schedules, with what to do about them. Never reads the disk. */
+/** Describes damaged queued and scheduled messages, and how an operator can fix them. Never reads the disk. */
 final class DamageReport {
-    /** The reason of a message that the broker has parked. Other nodes and later starts recognize the message by it. */
+    /**
+     * The reason stored when the broker parks a damaged message. It identifies such messages on other nodes and after a
+     * restart.
+     */
     private static final String PARKED_REASON = "damaged on disk";
 
     private static final int RUNS_NAMED_MAX = 10;
@@ -82,7 +85,7 @@ final class DamageReport {
                 Math.min(QueueContext.MESSAGES_MAX, range.end() - range.first().offset());
     }
 
-    /** Such as "3, 7 to 9". Says "and more" also where the search for offsets may have been cut short. */
+    /** Formats offsets as ranges, such as "3, 7 to 9". Appends "and more" if the list may be incomplete. */
     private static String runs(NavigableSet<Long> offsets, LongFunction<String> name) {
         List<String> runs = new ArrayList<>();
         Long first = offsets.first();

@@ -15,26 +15,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** The offsets that this node has found damaged on its disk, so that a damaged batch is not read again for each of its records. */
+/**
+ * Remembers the offset ranges that this node found damaged on disk, so that a damaged batch is not read again for each
+ * of its records.
+ */
 final class DamagedRecords {
-    /** After this time a read tries the disk again, in case the file has been restored. */
+    /** The time after which a damaged range is read from disk again, in case the file has been restored. */
     static final Duration RETRY = Duration.ofSeconds(10);
 
-    /** A range that is forgotten is only found again. */
+    /** The maximum number of ranges. Evicting a range is harmless, because the next read detects the damage again. */
     private static final int RANGES_MAX = 1000;
 
     private final LongSupplier nanoClock;
 
-    /** Guarded by {@code this}. By their first places. */
+    /** The damaged ranges, keyed by the location of their first record. Guarded by {@code this}. */
     private final NavigableMap<Place, Range> ranges =
             new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
-    /** Keeps healthy nodes off the lock. */
+    /** Lets lookups skip the lock on a node that has never found damage. */
     private volatile boolean isEmpty = true;
 
     /**
+     * A range of unreadable records.
+     *
      * @param end the next offset that may be readable
-     * @param appendedAt no record of the range was appended later
+     * @param appendedAt an upper bound on the append times of the records in the range
      */
     record Range(Place first, long end, long appendedAt, BrokerException failure, long foundNanos) {}
 
@@ -42,7 +47,7 @@ final class DamagedRecords {
         this.nanoClock = nanoClock;
     }
 
-    /** Rethrows the failure of a read, unless the record's stored bytes are its cause. */
+    /** Rethrows a read failure unless it was caused by corrupt data on disk. */
     static void requireDamage(BrokerException failure) {
         if (failure.reason() != Reason.CORRUPT_DATA || !(failure.getCause() instanceof IOException)) {
             throw failure;
@@ -60,7 +65,7 @@ final class DamagedRecords {
         }
     }
 
-    /** Forgets the range around a place that could be read after all. */
+    /** Removes the range that contains this location. Called after the record was read successfully. */
     void remove(Place place) {
         find(place).ifPresent(this::remove);
     }
@@ -79,7 +84,9 @@ final class DamagedRecords {
                 .filter(range -> range.first.log().equals(place.log()) && place.offset() < range.end);
     }
 
-    /** Empty where the disk is to be tried again. */
+    /**
+     * Returns the damaged range that contains this location, or empty if there is none or it is time to retry the read.
+     */
     Optional<Range> findRecent(Place place) {
         return find(place).filter(range -> nanoClock.getAsLong() - range.foundNanos < RETRY.toNanos());
     }

@@ -9,8 +9,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A dead letter is the message as it was, with headers that say where it is from and how it has failed. The message may be a dead
- * letter itself: its own {@code mq.dead.group} then becomes {@code mq.dead.earlier.group}, and gets its name back in a redrive.
+ * Converts between messages and dead letters. A dead letter is the original message plus headers that describe its
+ * origin and its failure. If the message is already a dead letter, its headers are renamed, for example from
+ * {@code mq.dead.group} to {@code mq.dead.earlier.group}. A redrive restores the names.
  */
 final class DeadLetter {
     private static final String PREFIX = "mq.dead.";
@@ -38,7 +39,7 @@ final class DeadLetter {
     }
 
     private static Record renamed(Record record, String prefix, String newPrefix) {
-        // Headers that are still encoded stay so.
+        // Return the record unchanged if possible, so that its headers stay in encoded form.
         if (record.headers().stream().noneMatch(header -> header.name().startsWith(prefix))) {
             return record;
         }

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prepares the deletion of a dead-letter topic. A redriven message is read from its dead letter, which may be its only record by
- * then, so it is copied to the side log of its own partition first.
+ * Prepares the deletion of a dead-letter topic. The dead letter may be the only remaining record of a redriven message,
+ * so such records are first copied to a side log of the source partition.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class DeadLetterDeletion {
     private final QueueContext context;
@@ -32,7 +32,10 @@ final class DeadLetterDeletion {
         this.letters = letters;
     }
 
-    /** Completes at once for any other topic. Fails with {@link Reason#REDRIVE_UNFINISHED} while a redrive has letters to come to. */
+    /**
+     * Prepares a topic for deletion. Completes immediately if it is not a dead-letter topic. Fails with
+     * {@link Reason#REDRIVE_UNFINISHED} if a redrive still needs its dead letters.
+     */
     static CompletableFuture<Void> prepare(QueueContext context, Topic topic) {
         return Names.originOfDeadLetters(topic.name())
                 .flatMap(context.state()::topic)
@@ -49,14 +52,14 @@ final class DeadLetterDeletion {
                         letters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
         backlogs.forEach(this::requireNoRedrive);
-        // If the first copy fails, nothing has been destroyed. Truncating then forgets the dead messages, so
-        // that none can be redriven any more. The second copy takes those that were redriven in between.
+        // If the first copy fails, nothing has been deleted yet. The truncation then drops the dead messages, so that
+        // no more can be redriven. The second copy saves the messages that were redriven in between.
         return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
     }
 
     private void requireNoRedrive(Backlog backlog) {
         if (backlog.redriveProgress().remaining() > 0 && backlog.count(Status.BURIED) > 0) {
-            // The caller may have no permission to see the group, so it is not named.
+            // The error omits the group's name, because the caller may not have permission to see the group.
             throw BrokerException.of(
                     Reason.REDRIVE_UNFINISHED,
                     "a running or stopped redrive of a queue group still needs dead letters of topic '%s'; let it finish or cancel it, then delete the topic"
@@ -73,7 +76,10 @@ final class DeadLetterDeletion {
         return copied;
     }
 
-    /** Goes on until a step changes nothing: a copy that retention has overtaken is refused although more may be left. */
+    /**
+     * Copies batches until a step changes nothing. A rejected copy does not end the loop by itself, because retention
+     * may have invalidated that batch while other records remain.
+     */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);
         List<Item> before = backlog.needing(log, Long.MAX_VALUE, 1);
@@ -86,7 +92,10 @@ final class DeadLetterDeletion {
                         : failIfDamaged(before.get(0)));
     }
 
-    /** Another replica or a backup may still have the dead letter, so a person decides whether to give the message up. */
+    /**
+     * Fails if the record could not be copied because it is damaged. Another replica or a backup may still have the
+     * dead letter, so an operator must decide whether to skip the message.
+     */
     private CompletableFuture<Void> failIfDamaged(Item uncopied) {
         if (context.records().damaged().find(uncopied.content()).isEmpty()) {
             return CompletableFuture.completedFuture(null);

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which messages a queue is to give up.
+ * A request to discard dead or parked messages from a queue.
  *
  * @param state dead or parked
- * @param messages only among these; empty for all
- * @param expected how many must match, or nothing is done
+ * @param messages restricts the request to these messages; empty for no restriction
+ * @param expected if present, nothing is discarded unless exactly this many messages match
  */
 public record DiscardRequest(
         DeliveryState state,

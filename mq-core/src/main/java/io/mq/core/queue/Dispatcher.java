@@ -35,16 +35,20 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Has messages of one topic leased to those members of a queue group that wait at this node. It only proposes: the partition's log
- * decides, so dispatchers on several nodes do no harm. Each partition has one command under way, which all who have room share.
+ * Distributes the messages of one topic among the members of a queue group that are waiting on this node. The
+ * dispatcher only proposes lease commands, and the state machine decides who gets which message, so several nodes can
+ * safely dispatch at once. Each partition has at most one command in flight, shared by the members that have credit.
  *
- * <p>Any thread may call; everything happens in {@link Turns}.
+ * <p>Thread-safe: all work is serialized through {@link Turns}.
  */
 final class Dispatcher {
-    /** After a lease has failed. */
+    /** How long a partition is skipped after a lease command has failed. */
     private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** With more blocked messages, keys let only a few of the unread ones out at a time, and those are for all to share. */
+    /**
+     * With more blocked messages than this, key ordering frees only a few messages at a time, so they are spread evenly
+     * over the members.
+     */
     private static final int BLOCKED_FEW = 100;
 
     private final QueueContext context;
@@ -52,25 +56,30 @@ final class Dispatcher {
     private final Consumer<Member> onLeft;
     private final Turns turns;
 
-    /** Who has waited longest comes first. */
+    /** The members, ordered so that the one that has waited longest comes first. */
     private final Set<Member> members = new LinkedHashSet<>();
 
     private final Map<Integer, Source> sources = new HashMap<>();
     private Topic topic;
     private int firstPartition;
 
-    /** A partition, as far as it has had something to give. */
+    /** The dispatcher's state for one partition. */
     private static final class Source {
         boolean isBusy;
         OptionalLong failedAt = OptionalLong.empty();
 
-        /** Since when its first message waits for a member that holds few enough others. */
+        /**
+         * The time since which the partition's first ready message has waited for a member that holds few enough
+         * messages (poison message isolation).
+         */
         OptionalLong crowdedSince = OptionalLong.empty();
     }
 
     /**
-     * @param unread how many more it may take in
-     * @param fairShare what would fall to each member of all that waits, in this round and later ones; 1 at least
+     * The messages that one partition has available for leasing.
+     *
+     * @param unread the number of additional messages that the queue may read ahead from the log
+     * @param fairShare the number of waiting messages per member, including those for later commands; at least 1
      */
     private record Offer(QueueId queue, Source source, Outlook outlook, int unread, int fairShare) {
         int messages() {
@@ -91,7 +100,7 @@ final class Dispatcher {
         turns.execute(() -> members.add(member));
     }
 
-    /** @param lastWord runs where it was still a member */
+    /** @param lastWord runs after the removal, unless the member had already been removed */
     void remove(Member member, Consumer<Topic> lastWord) {
         turns.execute(() -> removeNow(member, lastWord));
     }
@@ -115,7 +124,7 @@ final class Dispatcher {
         turns.wake();
     }
 
-    /** Only within a turn. */
+    /** Returns whether a stream with this consumer id is a member. Must be called on {@link #turns}. */
     boolean hasStreamOf(String name) {
         return members.stream()
                 .anyMatch(member ->
@@ -129,7 +138,8 @@ final class Dispatcher {
     private void step() {
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
-            // Dispatchers is about to say whether the topic was deleted or is being replaced.
+            // Do nothing: {@link Dispatchers} is about to end the members, and knows whether the topic was deleted or
+            // is being replaced.
             return;
         }
         topic = present.get();
@@ -144,7 +154,9 @@ final class Dispatcher {
         }
     }
 
-    /** Answers whether a busy partition has more to give. */
+    /**
+     * Proposes leases for the waiting members. Returns whether a partition with a command in flight has more messages.
+     */
     private boolean serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
         if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
@@ -164,7 +176,10 @@ final class Dispatcher {
         return offers.stream().anyMatch(offer -> offer.source.isBusy);
     }
 
-    /** In turn, but first those whose next message is the hardest to place. */
+    /**
+     * Returns the partitions that have work, in round-robin order, except that those whose next message needs the
+     * strictest isolation come first.
+     */
     private List<Offer> offers(RetryPolicy retries) {
         long now = context.now();
         List<Offer> offers = new ArrayList<>();
@@ -199,8 +214,9 @@ final class Dispatcher {
     }
 
     /**
-     * Takes those out of the hungry who are to share the offer, or to hold back for it. A parcel costs as much as dozens of its
-     * messages, so where later rounds have enough for the others, a few get full ones.
+     * Chooses the members that share an offer and removes them from {@code hungry}. Sending a batch costs as much as
+     * dozens of messages, so if the backlog is large enough for all members, a few members get full batches and the
+     * others are served by later commands.
      */
     private List<Appetite> choose(Offer offer, List<Appetite> hungry, GroupSettings settings) {
         List<Appetite> fitting = new ArrayList<>();
@@ -218,8 +234,9 @@ final class Dispatcher {
             hungry.removeAll(new HashSet<>(fitting));
             return fitting;
         }
-        // One member gets nothing else until it has finished enough. What it holds for a whole lease has not ended it,
-        // and is not waited for.
+        // Every member holds too many messages to receive this possible poison message. Reserve the least loaded member
+        // and let it drain. Stop waiting after one lease duration: messages held that long have evidently not crashed
+        // the consumer.
         Appetite nearest = Collections.min(hungry, Comparator.comparingInt(Appetite::held));
         hungry.remove(nearest);
         long since = offer.source.crowdedSince.orElse(nanoTime());
@@ -234,7 +251,8 @@ final class Dispatcher {
         int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
         for (Appetite appetite : chosen) {
             Member member = appetite.member();
-            // How many are ready is known only once the command is applied, so the last one takes the rest.
+            // The number of ready messages is known only when the command is applied, so the last member takes the
+            // remainder.
             boolean takesAll = wants.size() == chosen.size() - 1;
             int share = takesAll ? appetite.messages() : Math.min(appetite.messages(), shareMax);
             Lease lease = new Lease(
@@ -301,7 +319,10 @@ final class Dispatcher {
         }
     }
 
-    /** Parks those that are known to be damaged, so that a call goes on to the next messages instead of returning none. */
+    /**
+     * Parks the messages that are known to be damaged and returns the rest. A receive call can then continue with later
+     * messages instead of returning nothing.
+     */
     private Parcel.Share withoutDamaged(Parcel.Share share) {
         if (context.records().damaged().isEmpty()) {
             return share;
@@ -330,7 +351,10 @@ final class Dispatcher {
         }
     }
 
-    /** Nobody has got these, and left alone they would wait for a lease's time and lose an attempt. */
+    /**
+     * Releases leases that may have been granted by a command with an unknown outcome. No consumer received these
+     * messages, so otherwise they would wait for the lease to expire and lose an attempt.
+     */
     private void releaseUnheard(QueueId queue, Set<Lease> leases) {
         context.state()
                 .backlog(group, topic, queue.partition().partition())

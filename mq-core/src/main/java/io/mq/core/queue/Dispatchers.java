@@ -15,18 +15,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The dispatchers of a node: one for each queue group and topic while somebody waits here. Safe for use by any thread. */
+/**
+ * The dispatchers of a node. There is one for each queue group and topic that has members on this node. Thread-safe.
+ */
 public final class Dispatchers {
     private final QueueContext context;
     private final DeliveryConfig config;
 
-    /** By topic id, then by group; changed under {@code this}. */
+    /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
     private final Map<Integer, Map<String, Served>> byTopic = new ConcurrentHashMap<>();
 
     /** Guarded by {@code this}. */
     private int members;
 
-    /** Guarded by {@code this}. Why nobody is taken any more; null while they are. */
+    /** The error with which new members are rejected, or null while they are accepted. Guarded by {@code this}. */
     private BrokerException closedFor;
 
     private record Served(String group, Dispatcher dispatcher, Set<Member> members) {}
@@ -36,7 +38,7 @@ public final class Dispatchers {
         this.config = config;
     }
 
-    /** @param whenKnown told the member's dispatcher, before that serves it */
+    /** @param whenKnown receives the member's dispatcher before the dispatcher starts serving the member */
     synchronized void add(Topic topic, Member member, Consumer<Dispatcher> whenKnown) {
         if (closedFor != null) {
             throw closedFor;
@@ -54,7 +56,8 @@ public final class Dispatchers {
         whenKnown.accept(served.dispatcher);
         served.dispatcher.add(member);
         if (context.state().topic(topic.id()).isEmpty()) {
-            // The topic went before this member was there to be told, and its next call finds out why.
+            // The topic was removed before this member registered, so the member missed the notification. The client
+            // learns the cause when it retries.
             end(
                     topic,
                     BrokerException.notLeading(
@@ -79,7 +82,7 @@ public final class Dispatchers {
         return byTopic.values().stream().flatMap(groups -> groups.values().stream());
     }
 
-    /** A partition has grown. */
+    /** Wakes the topic's dispatchers after messages were appended to a partition. */
     public void advanced(PartitionId partition) {
         if (!byTopic.isEmpty()) {
             byTopic.getOrDefault(partition.topicId(), Map.of()).values().forEach(served -> served.dispatcher.wake());
@@ -94,14 +97,17 @@ public final class Dispatchers {
         }
     }
 
-    /** The topic has gone from this node. */
+    /** Ends all members of a topic that has been removed from this node. */
     public void end(Topic topic, BrokerException reason) {
         byTopic.getOrDefault(topic.id(), Map.of())
                 .values()
                 .forEach(served -> served.dispatcher.end(member -> true, reason));
     }
 
-    /** Ends streams that another node is to serve, and has all look at the time; to be called several times a second. */
+    /**
+     * Ends the streams that another node should serve, and wakes the other dispatchers to check their timeouts. Must be
+     * called several times a second.
+     */
     public void review() {
         all().forEach(served -> context.host()
                 .refusalOfStreams(served.group)
@@ -110,7 +116,7 @@ public final class Dispatchers {
                         served.dispatcher::wake));
     }
 
-    /** Ends everything, and takes nobody new. */
+    /** Ends all members and rejects new ones. */
     public synchronized void endAll(BrokerException reason) {
         closedFor = reason;
         all().forEach(served -> served.dispatcher.end(member -> true, reason));
@@ -125,7 +131,7 @@ public final class Dispatchers {
                 .map(Membership.class::cast);
     }
 
-    /** The streams of a group, by name. */
+    /** Describes the open streams of a group, sorted by consumer id. */
     public List<MemberDescription> members(String group) {
         return streams(group)
                 .map(Membership::describe)
@@ -133,7 +139,7 @@ public final class Dispatchers {
                 .toList();
     }
 
-    /** Streams, and calls that wait. */
+    /** Returns the number of open streams and waiting receive calls. */
     public synchronized int count() {
         return members;
     }

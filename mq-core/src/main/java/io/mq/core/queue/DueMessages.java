@@ -25,13 +25,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One step of a partition's schedule: the earliest messages that are due join the partition, by due time and then in the order in
- * which they were scheduled. It merges the pages of the partition's timetables, and reads one only when its time has come.
+ * Appends one batch of due scheduled messages to their partition, ordered by due time and then by scheduling order. It
+ * merges the pages of the partition's delay indexes, and reads a page only when the page has a due message.
  *
- * <p>For one use, on a thread that may wait for the disk.
+ * <p>Each instance is used once, on a thread that may block on the disk.
  */
 final class DueMessages {
-    /** Of due times that are stored in one step. */
+    /** The maximum number of full pages per delay index whose due times are written to disk in one step. */
     private static final int PAGES_MAX = 64;
 
     private final QueueContext context;
@@ -39,7 +39,10 @@ final class DueMessages {
     private final PartitionId partition;
     private final long now;
 
-    /** The side logs of longer delays have lower numbers, and their messages were scheduled earlier. */
+    /**
+     * The cursors by due time. On a tie, the side log for longer delays comes first: it has the lower id, and its
+     * messages were scheduled earlier.
+     */
     private final PriorityQueue<Cursor> earliestFirst =
             new PriorityQueue<>(Comparator.<Cursor>comparingLong(Cursor::dueAt)
                     .thenComparing(cursor -> cursor.page.log())
@@ -50,17 +53,17 @@ final class DueMessages {
     private final List<Record> records = new ArrayList<>();
     private long bytes;
 
-    /** Goes through the waiting messages of one page by due time. */
+    /** Iterates over the waiting messages of one page in order of due time. */
     private static final class Cursor {
         final PageView page;
 
         /** Null until the page is read. */
         long[] dueTimes;
 
-        /** Of the earliest that waits; negative where none does. */
+        /** The index of the waiting message that is due first, or -1 if there is none. */
         int position = -1;
 
-        /** Whether something of the page is damaged, and has to be tried again. */
+        /** Whether part of the page is damaged, so that the page must be read again later. */
         boolean hasDamage;
 
         Cursor(PageView page) {
@@ -88,7 +91,7 @@ final class DueMessages {
         this.now = context.now();
     }
 
-    /** Answers whether another step may have something to do. */
+    /** Appends one batch of due messages. The result is true if another call may find more work. */
     CompletableFuture<Boolean> publish() {
         List<CompletableFuture<Boolean>> commands = new ArrayList<>();
         for (Timetable timetable : context.state().timetables(topic, partition.partition())) {
@@ -147,7 +150,8 @@ final class DueMessages {
                     .orElse(cursor.page.dueTimes());
             cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
         } catch (BrokerException e) {
-            // The due times are lost. They were stored after the messages, so none of those is due later than this.
+            // The due times are unreadable, so use an upper bound. They were written after the messages, so no message
+            // is due later than that write plus the side log's maximum delay.
             long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
                     + Lane.of(cursor.page.log()).delayMax().toMillis();
             cursor.dueTimes = new long[cursor.page.waiting().length()];
@@ -168,7 +172,8 @@ final class DueMessages {
         try {
             stored = context.records().find(place);
         } catch (BrokerException e) {
-            // Only this step's view of the page passes over them: they wait until they are cancelled or restored.
+            // Skip the damaged messages in this step's copy of the page only. They stay scheduled until they are
+            // cancelled or the file is restored.
             long damaged = damageAt(place, e).end() - place.offset();
             BitSet waiting = cursor.page.waiting();
             waiting.clear(cursor.position, (int) Math.min(waiting.length(), cursor.position + damaged));

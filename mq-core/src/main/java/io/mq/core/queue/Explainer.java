@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Says why a message of a topic was or was not delivered to a group. For a thread that may wait for the disk. */
+/** Explains why a message was or was not delivered to a consumer group. Its methods may block on disk reads. */
 final class Explainer {
     private final QueueContext context;
     private final Dispatchers dispatchers;
@@ -36,7 +36,7 @@ final class Explainer {
         this.group = group;
     }
 
-    /** @param readers the members of a log group */
+    /** @param readers the group's members, if it is a log group */
     Explanation explain(MessagePlace message, List<MemberDescription> readers) {
         Place place = new Place(Catalog.require(topic, message.partition()), message.offset());
         SegmentLog log = context.state().requireLog(topic, place.log());
@@ -72,7 +72,7 @@ final class Explainer {
                                 "The group is done with the message. Whether it was acknowledged, skipped or expired is not kept that far back."));
     }
 
-    /** Of a message that the queue has not read ahead to. */
+    /** Explains a message that the queue has not read from the log yet. */
     private Explanation ahead(Backlog backlog, long offset) {
         return context.intake().read(topic, backlog.id(), offset, 1).arrivals().stream()
                 .findAny()
@@ -118,7 +118,10 @@ final class Explainer {
                                 .formatted(owner, position));
     }
 
-    /** For a message that the group has yet to come to. */
+    /**
+     * Explains a message that the group has not reached yet. Returns the {@code waiting} explanation unless the message
+     * is deleted, unreadable, filtered out or expired.
+     */
     private Explanation unlessPassedOver(Place place, Supplier<Explanation> waiting) {
         if (place.offset() < context.state().requireLog(topic, place.log()).start()) {
             return ended(DeliveryState.REMOVED);

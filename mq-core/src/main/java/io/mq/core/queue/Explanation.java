@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Why a message was or was not delivered to a group.
+ * The reason why a message was or was not delivered to a consumer group.
  *
- * @param text all of it in words, with what helps
- * @param attempts those that have failed
- * @param consumerId who holds it
- * @param until the end of its lease or delay
- * @param since when it died or was parked
- * @param behindOffset the message of its key that it waits for
- * @param reason what its consumer has said; empty for nothing
- * @param deadLetter where it is in the dead-letter topic
+ * @param text the full explanation for people, with suggested remedies
+ * @param attempts the number of failed delivery attempts
+ * @param consumerId the consumer that holds the message
+ * @param until the end of the lease or delay
+ * @param since the time when the message became dead or was parked
+ * @param behindOffset the offset of the message with the same key that blocks this message
+ * @param reason the failure reason that the consumer gave, or the empty string
+ * @param deadLetter the position of the message in the dead-letter topic
  */
 public record Explanation(
         DeliveryState state,

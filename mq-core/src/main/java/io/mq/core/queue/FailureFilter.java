@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Picks messages by why they have failed. What is empty stands for any.
+ * Selects messages by the cause and reason of their failure. An empty {@code Optional} matches any value.
  *
- * @param reason the consumer's whole text; an empty text picks those without one
+ * @param reason the exact reason that the consumer gave; the empty string matches messages without a reason
  */
 public record FailureFilter(Optional<Cause> cause, Optional<String> reason) {
     public static final FailureFilter ANY = new FailureFilter(Optional.empty(), Optional.empty());
 
-    /** @param given asked only where it matters, since it may read the disk */
+    /** @param given supplies the message's reason; called only if needed, because it may read the disk */
     boolean admits(Item item, Supplier<String> given) {
         return (cause.isEmpty() || cause.equals(item.notes().cause()))
                 && (reason.isEmpty() || reason.get().equals(given.get()));

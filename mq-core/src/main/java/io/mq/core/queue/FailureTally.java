@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Dead or parked messages, counted by why they have failed. One thread at a time. */
+/** Counts dead or parked messages by the cause and reason of their failure. Not thread-safe. */
 public final class FailureTally {
-    /** Reasons with an id in them are all different. Those that come after so many count in the total alone. */
+    /**
+     * The maximum number of distinct failures, needed because reasons that contain an id are all different. Further
+     * distinct failures count only towards the total.
+     */
     private static final int COUNTED_MAX = 2_000;
 
     private static final int SHOWN_MAX = 100;
@@ -18,7 +21,7 @@ public final class FailureTally {
     private final Map<Why, Row> rows = new LinkedHashMap<>();
     private long total;
 
-    /** @param cause empty for messages that their consumer has parked */
+    /** @param cause empty for messages that a consumer parked explicitly */
     public record Why(Optional<Cause> cause, String reason) {}
 
     public record Row(Why why, long count, long firstMillis, long lastMillis) {
@@ -41,7 +44,7 @@ public final class FailureTally {
         }
     }
 
-    /** The most frequent, those first. */
+    /** Returns the most frequent failures, in descending order of count. */
     public List<Row> rows() {
         return rows.values().stream()
                 .sorted(Comparator.comparingLong(Row::count).reversed())

@@ -23,13 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads on in a queue's log, for a {@link LeaseCommand} to take in. It stops at too many blocked messages, and where
- * {@link StateMemory} has no room.
+ * Reads ahead in a queue's log to find the messages that a {@link LeaseCommand} adds to the backlog. Reading stops when
+ * too many messages are blocked, or when the {@link StateMemory} budget is used up.
  *
- * <p>Safe for use by any thread; {@link #read} waits for the disk.
+ * <p>Thread-safe. {@link #read} blocks on the disk.
  */
 final class Intake {
-    /** What keys may hold back in one partition. */
+    /** The number of blocked messages in a partition at which the queue stops reading ahead. */
     static final int BLOCKED_MAX = 10_000;
 
     private static final int READ_BYTES_MAX = 1 << 20;
@@ -48,13 +48,16 @@ final class Intake {
         return Math.max(0, state.log(queue.partition()).map(SegmentLog::end).orElse(0L) - next);
     }
 
-    /** How many messages the queue may take in now. */
+    /** Returns the number of messages that may be added to the backlog now. */
     int room(QueueId queue, Outlook outlook) {
         long room = Math.min(unread(queue, outlook.next()), QueueContext.MESSAGES_MAX);
         return outlook.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(room, memory.room(outlook));
     }
 
-    /** Reads as many of so many messages as there is memory for, and holds that memory until their command is applied. */
+    /**
+     * Reads up to {@code wanted} messages, as far as memory allows, and submits them. The memory stays reserved until
+     * the command completes.
+     */
     <R> CompletableFuture<R> admit(
             Topic topic, QueueId queue, Outlook outlook, int wanted, Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
@@ -93,7 +96,10 @@ final class Intake {
         return new Admission(from, offset, arrivals);
     }
 
-    /** Its key and size are unknown, so it blocks nothing. It is parked when its turn comes. */
+    /**
+     * Returns the backlog entry for a damaged record. The key and size are unknown, so the message blocks no others. It
+     * is parked when it is leased.
+     */
     private Arrival damagedArrival(Place place) {
         long appendedAt = records.damaged()
                 .find(place)
@@ -113,7 +119,10 @@ final class Intake {
                 expiry == Expiry.NEVER ? 0 : expiry - stored.appendedAt());
     }
 
-    /** 63 bits of it: two of a million open keys share them once in 18 million times, and then only wait for each other. */
+    /**
+     * Returns a non-zero 63-bit hash of a message key. Among a million unsettled keys, the chance of any collision is 1
+     * in 18 million, and colliding keys only block each other.
+     */
     private static long digestOf(ByteBuffer key, MessageDigest digest) {
         digest.update(key.duplicate());
         return ByteBuffer.wrap(digest.digest()).getLong() | 1;

@@ -20,10 +20,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads the messages below a partition's start that its queue groups still hold copies of. For a thread that may wait for the disk.
+ * Reads messages that retention has deleted from a partition, but of which queue groups still hold copies. Its methods
+ * may block on disk reads.
  */
 public final class KeptMessages {
-    /** A message that has its dead letter belongs to the dead-letter topic. */
+    /** The statuses to include. Dead-lettered messages are excluded, because they are in the dead-letter topic. */
     private static final Set<Status> KEPT = EnumSet.complementOf(EnumSet.of(Status.BURIED));
 
     private final QueueContext context;
@@ -31,9 +32,11 @@ public final class KeptMessages {
     private final PartitionId partition;
 
     /**
+     * One page of retained messages.
+     *
      * @param start the first offset of the partition's log
-     * @param end the offset that its next message gets
-     * @param messages by offset and without edits; none after the last
+     * @param end the offset that the partition's next message will get
+     * @param messages the unedited messages in offset order; empty if there are no more
      */
     public record Page(Topic topic, PartitionId partition, long start, long end, List<QueuedRecord> messages) {}
 
@@ -60,7 +63,7 @@ public final class KeptMessages {
                     if (messages.isEmpty()) {
                         throw e;
                     }
-                    // The next page reports it.
+                    // Return the messages read so far. The request for the next page will report the error.
                     break;
                 }
                 message.ifPresent(messages::add);
@@ -71,7 +74,7 @@ public final class KeptMessages {
         return new Page(topic, partition, start, log.end(), messages);
     }
 
-    /** The first kept offsets in a range, each with the backlogs that have it. */
+    /** Returns the lowest offsets in the range that any backlog still holds, each mapped to those backlogs. */
     private NavigableMap<Long, List<Backlog>> holders(long fromInclusive, long toExclusive) {
         NavigableMap<Long, List<Backlog>> holders = new TreeMap<>();
         for (String group : context.state().queueGroups()) {
@@ -95,12 +98,15 @@ public final class KeptMessages {
                 .toList());
     }
 
-    /** Empty where every group has settled the message since. Throws where only damaged copies are left. */
+    /**
+     * Reads a message from the first backlog that has a readable copy. Returns empty if all groups have settled the
+     * message meanwhile, and throws if only damaged copies remain.
+     */
     private Optional<QueuedRecord> read(long offset, List<Backlog> holders) {
         BrokerException damage = null;
         for (Backlog backlog : holders) {
             try {
-                // Retention may move the copy between looking it up and reading it.
+                // Try twice, because retention may move the copy between the lookup and the read.
                 Optional<QueuedRecord> message = read(offset, backlog).or(() -> read(offset, backlog));
                 if (message.isPresent()) {
                     return message;

@@ -1,4 +1,8 @@
 package io.mq.core.queue;
 
-/** @param attempt 1 for the first */
+/**
+ * A message that is leased to a consumer, with the token that settles it.
+ *
+ * @param attempt the delivery attempt, starting at 1
+ */
 public record LeasedMessage(QueuedRecord message, int attempt, String token) {}

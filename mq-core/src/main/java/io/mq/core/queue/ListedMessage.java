@@ -3,5 +3,9 @@ package io.mq.core.queue;
 import io.mq.batch.Record;
 import java.util.Optional;
 
-/** @param original of an edited message, while the topic or its dead letters keep it */
+/**
+ * A message in a listing, with the explanation of its state.
+ *
+ * @param original the content before any edits, if the message was edited and that content is still stored
+ */
 public record ListedMessage(QueuedRecord message, Explanation explanation, Optional<Record> original) {}

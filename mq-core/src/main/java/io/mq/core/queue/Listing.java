@@ -9,15 +9,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Messages of a queue group in one state, by partition and offset.
+ * One page of a queue group's messages in a given state, ordered by partition and offset.
  *
- * @param nextToken empty after the last page; a page of a search may be empty and have another after it
+ * @param nextToken the token for the next page, or the empty string after the last page. A search can return an empty
+ *     page that is not the last.
  */
 public record Listing(List<ListedMessage> messages, String nextToken) {
     /**
-     * @param search only those with this text in payload, key, a header or the reason; empty for all
-     * @param size 0 means 100
-     * @param token of the page before; empty for the first
+     * A request for one page.
+     *
+     * @param search text that must occur in the payload, key, a header or the failure reason; empty to match all
+     * @param size the page size; 0 means 100
+     * @param token the {@code nextToken} of the previous page; empty for the first page
      */
     public record Request(DeliveryState state, String search, FailureFilter failure, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");

@@ -6,13 +6,19 @@ import io.mq.core.message.Topic;
 import java.time.Duration;
 import java.util.List;
 
-/** Somebody who waits for messages of a queue: a stream or a single call. Confined to its {@link Dispatcher}'s turns. */
+/**
+ * A consumer that waits for messages from a queue group: either a stream or a single receive call. Accessed only by the
+ * serialized tasks of its {@link Dispatcher}.
+ */
 abstract class Member {
     final QueueContext context;
     final WorkRequest request;
     final long id;
 
-    /** Whether a lease for it is under way. One at a time, since what it may get depends on what it holds. */
+    /**
+     * Whether a lease command for this member is in flight. Only one is allowed at a time, because the member's credit
+     * depends on the messages that it already holds.
+     */
     boolean isServed;
 
     Member(QueueContext context, WorkRequest request) {
@@ -22,9 +28,8 @@ abstract class Member {
     }
 
     /**
-     * What it can take at the moment.
-     *
-     * @param held and {@code isNewBatch} as in {@link Want}
+     * The credit of a member: the number of messages and bytes that it can accept now. See {@link Want} for
+     * {@code held} and {@code isNewBatch}.
      */
     record Appetite(Member member, int messages, int bytes, int held, boolean isNewBatch) {
         Appetite holdingNothing() {
@@ -36,14 +41,14 @@ abstract class Member {
 
     abstract void leased(Topic topic, Parcel.Share share);
 
-    /** A lease for it has failed; another may follow. */
+    /** Called when a lease command for this member has failed. The dispatcher may try again. */
     abstract void missed(BrokerException reason);
 
     /**
-     * Says that nothing is leased for it for now.
+     * Called when the dispatcher has nothing to lease to this member at the moment.
      *
-     * @param mayComeSoon whether there are messages that it only has to wait its turn for
-     * @return whether it stays
+     * @param mayComeSoon whether messages are available in a partition that has a command in flight
+     * @return true to keep waiting, false to be removed from the dispatcher
      */
     abstract boolean idle(Topic topic, boolean mayComeSoon);
 

@@ -22,22 +22,27 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** A stream's part in a queue group. The public methods may be called by any thread and return at once. */
+/** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
 public final class Membership extends Member {
-    /** A stream's pieces are small, since many may wait for their sockets. */
+    /**
+     * The maximum size of one batch for a stream. It is small because many streams may be waiting for their sockets.
+     */
     private static final int BYTES_MAX = 128 << 10;
 
-    /** Long enough for a worker that has only lost its connection to renew by another. */
+    /** The lease time left after a disconnect. It is long enough for the worker to reconnect and renew its leases. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final Worker worker;
     private final OptionalInt prefetch;
     private final Instant joinedAt;
 
-    /** Those in which it may hold something. */
+    /** The partitions in which this member may hold leases. */
     private final Set<Integer> partitions = new HashSet<>();
 
-    /** Messages that it may hold, and that bear only so much company. */
+    /**
+     * The possible poison messages that this member may hold. Each limits how many messages the member can hold in
+     * total.
+     */
     private final List<Suspect> suspects = new ArrayList<>();
 
     private volatile Dispatcher dispatcher;
@@ -45,17 +50,17 @@ public final class Membership extends Member {
 
     private record Suspect(int partition, long offset, long leaseId, int heldMax) {}
 
-    /** What becomes of the messages that a stream holds at its end. */
+    /** How a stream ended, which determines what happens to its leased messages. */
     public enum Parting {
-        /** The consumer has said that it is through: they are released. */
+        /** The consumer closed the stream normally. Its messages are released. */
         FINISHED,
-        /** The consumer is gone: their leases end shortly. */
+        /** The consumer disconnected. Its leases are shortened to a brief grace period. */
         GONE,
-        /** The consumer is sent elsewhere: their leases stay. */
+        /** The consumer was redirected to another node. Its leases are unchanged. */
         SENT_AWAY
     }
 
-    /** @param prefetch how many it holds at the most; empty for what its group says */
+    /** @param prefetch the maximum number of unsettled messages; empty for the group's setting */
     Membership(QueueContext context, WorkRequest request, OptionalInt prefetch, Worker worker) {
         super(context, request);
         this.prefetch = prefetch;
@@ -67,14 +72,15 @@ public final class Membership extends Member {
         dispatcher = serving;
     }
 
-    /** The worker has more room. */
+    /** Signals that the worker can accept more messages. */
     public void resume() {
         dispatcher.wake();
     }
 
     public void leave(Parting parting) {
         dispatcher.remove(this, topic -> {
-            // A dead connection may be noticed long after its worker has come back by another.
+            // Do not shorten the leases if the worker has reconnected. A dead connection may be detected long after
+            // that.
             if (parting == Parting.FINISHED || (parting == Parting.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(
                         partition -> backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, parting)));
@@ -103,7 +109,10 @@ public final class Membership extends Member {
         return context.state().backlog(request.group(), topic, partition);
     }
 
-    /** The state says what it holds: any node may have taken its verdicts. */
+    /**
+     * Computes the member's credit. The held messages are counted from the replicated state, because the consumer may
+     * have settled them through any node.
+     */
     @Override
     Appetite appetite(Topic topic) {
         int held = 0;
@@ -149,7 +158,7 @@ public final class Membership extends Member {
         worker.take(parcel(topic, List.of(share)));
     }
 
-    /** A stream outlasts an election or a full disk, and is told of what will not pass. */
+    /** Ends the stream only on a permanent failure. A stream survives an election or a full disk. */
     @Override
     void missed(BrokerException reason) {
         Kind kind = reason.reason().kind();
@@ -168,7 +177,7 @@ public final class Membership extends Member {
         worker.end(reason);
     }
 
-    /** When messages were last ready. Any thread may ask. */
+    /** Returns whether the member had credit when messages were last available. Thread-safe. */
     boolean hasRoom() {
         return hasRoom;
     }

@@ -1,4 +1,4 @@
 package io.mq.core.queue;
 
-/** Names a message of a topic. */
+/** Identifies a message within a topic. */
 public record MessagePlace(int partition, long offset) {}

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Messages that are leased to a consumer and not read yet, so that whoever sends them can wait for memory first. */
+/**
+ * A batch of messages that are leased to a consumer but not yet read from disk. Deferring the read lets the sender
+ * reserve memory first.
+ */
 public final class Parcel {
     private final QueueContext context;
     private final Topic topic;
@@ -24,7 +27,7 @@ public final class Parcel {
     private final List<Share> shares;
     private final Runnable permissionCheck;
 
-    /** What one lease has brought. */
+    /** The messages granted by one lease in one partition. */
     record Share(QueueId queue, long leaseId, List<Granted> granted) {
         int bytes() {
             return granted.stream().mapToInt(Granted::bytes).sum();
@@ -57,7 +60,10 @@ public final class Parcel {
         return shares.stream().mapToInt(Share::bytes).sum();
     }
 
-    /** Reads them, but for those that the group's filter does not pass at this attempt. Where that fails, they are released. */
+    /**
+     * Reads the messages, omitting those that the group's filter rejects at this delivery attempt. If the read fails,
+     * all messages are released.
+     */
     public CompletableFuture<List<LeasedMessage>> open() {
         return context.read(this::read).whenComplete((messages, failure) -> {
             if (failure != null) {
@@ -66,7 +72,7 @@ public final class Parcel {
         });
     }
 
-    /** Gives them back without an attempt: their consumer has not got them. */
+    /** Returns undelivered messages to the queue without using an attempt. */
     public void release() {
         shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released()));
     }
@@ -86,7 +92,8 @@ public final class Parcel {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<Verdict> dropped = new ArrayList<>();
-        // A message that was damaged when its queue came to it has no size, so the lease could not bound these.
+        // A message that was damaged when the queue read ahead has size 0, so the lease's byte limit did not cover it.
+        // Limit the total size of such messages here.
         long unsizedBytes = 0;
         for (Granted each : share.granted) {
             if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {
@@ -121,7 +128,7 @@ public final class Parcel {
         context.settleUnanswered(topic, share.queue, dropped);
     }
 
-    /** Retention may have had it copied since it was leased. */
+    /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */
     private Optional<Record> readMoved(QueueId queue, long offset) {
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())

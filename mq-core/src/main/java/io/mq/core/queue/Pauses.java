@@ -9,17 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Why a queue hands out nothing new of a partition, and what helps, for people. */
+/** Builds the human-readable texts that say why a queue has paused a partition and how to resume it. */
 final class Pauses {
     private static final String MEMORY =
             "the queues of this node have as many unsettled and dead messages as mq.queues.state-bytes-max allows";
 
-    /** Of one group and topic. A lack of memory pauses all partitions of all groups, and the overview keeps these texts. */
+    /**
+     * The maximum number of pause descriptions per group and topic. A memory shortage pauses every partition of every
+     * group, and the overview keeps all these texts in memory.
+     */
     private static final int NAMED_MAX = 16;
 
     private Pauses() {}
 
-    /** The first pauses of a topic, and how many others there are. */
+    /** Shortens a long list of pause descriptions to the first few, plus a count of the rest. */
     static List<String> abridged(Topic topic, List<String> pauses) {
         if (pauses.size() <= NAMED_MAX) {
             return pauses;

@@ -8,12 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A single call that gathers what is ready in one partition after the other, and waits only for its first message. */
+/**
+ * A single receive call. It collects ready messages from one partition after another, and waits only until it has its
+ * first message.
+ */
 final class Poll extends Member {
-    /** Each takes a round of a journal. */
+    /** The maximum number of lease commands per call. Each command costs one group commit of the journal. */
     private static final int LEASES_MAX = 32;
 
-    /** How long beyond its own time a call waits for a partition that is busy. */
+    /** How long a call may exceed its requested wait time while a partition is busy with another lease command. */
     static final Duration TURN_MAX = Duration.ofSeconds(2);
 
     private final CompletableFuture<Parcel> answer;
@@ -23,10 +26,10 @@ final class Poll extends Member {
     private int messages;
     private int bytes;
 
-    /** Why the last lease has failed; null where it has not. */
+    /** The error of the last lease command, or null if it succeeded. */
     private BrokerException failure;
 
-    /** @param answer its caller cancels it on going away */
+    /** @param answer the call's result, which the caller cancels if the client disconnects */
     Poll(QueueContext context, WorkRequest request, int messagesMax, Duration wait, CompletableFuture<Parcel> answer) {
         super(context, request);
         this.messagesMax = messagesMax;

@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What all queues of a node share.
+ * The services and limits that all queues of a node share.
  *
- * @param background bounds the messages that are loaded for commands, over all groups and partitions
+ * @param background the memory budget for messages that are loaded into commands, across all groups and partitions
  */
 record QueueContext(
         QueueHost host,
@@ -38,27 +38,32 @@ record QueueContext(
         StateMemory memory,
         MemoryAccount background,
         RandomGenerator random) {
-    /** Of one call, and of one command. */
+    /** The maximum number of messages in one call or one command. */
     static final int MESSAGES_MAX = 1000;
 
-    /** What one answer or command carries of records, unless a single one is larger. With what is said of each, it stays below 1 MiB. */
+    /**
+     * The maximum size of the records in one response or command, unless a single record is larger. Including
+     * per-message metadata, the total stays below 1 MiB.
+     */
     static final int BYTES_MAX = 512 << 10;
 
-    /** Of one step's records while they are read, decoded and encoded again, unless a single one is larger. */
+    /**
+     * The heap reserved for one step to read, decode and re-encode its records. A single large record may exceed it.
+     */
     private static final int STEP_HEAP_BYTES = 3 << 20;
 
     long now() {
         return delivery.clock().millis();
     }
 
-    /** Works something out on a thread that may wait for the disk. */
+    /** Runs a task on a thread that may block on the disk. */
     <T> CompletableFuture<T> read(Supplier<T> reading) {
         return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
     }
 
     /**
-     * As {@link #read}, for a read that changes nothing. A queue's state names a dead letter or copy a moment before its log shows
-     * it, so a read that comes too early is repeated.
+     * Like {@link #read}, but retries a read-only task if the record is not on this node yet. The queue state can refer
+     * to a dead letter or copy shortly before the record becomes visible in its log.
      */
     <T> CompletableFuture<T> query(Supplier<T> reading) {
         return Attempts.of(
@@ -67,13 +72,17 @@ record QueueContext(
                 Failures::cause);
     }
 
-    /** As {@link #read}, for work that ends with a command. It waits while earlier steps, or their commands, fill the background share. */
+    /**
+     * Like {@link #read}, for a task that ends by submitting a command. The task is deferred while earlier tasks or
+     * their commands use up the background memory budget.
+     */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
         MemoryAccount.Reservation step = background.reserve(STEP_HEAP_BYTES);
         return step.granted(Runnable::run)
                 .thenComposeAsync(
                         granted -> {
-                            // Not held until the result, which may need a further step.
+                            // Release the reservation before the result completes, because the result may depend on
+                            // another step that needs memory.
                             try (step) {
                                 return work.get();
                             }
@@ -88,7 +97,7 @@ record QueueContext(
                 new SettleCommand(queue, now(), state.settings(queue.group()).retries(), verdicts));
     }
 
-    /** Nobody waits for these: where they are lost, the leases expire. */
+    /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
     void settleUnanswered(Topic topic, QueueId queue, List<Verdict> verdicts) {
         for (int from = 0; from < verdicts.size(); from += MESSAGES_MAX) {
             var unused = settle(topic, queue, verdicts.subList(from, Math.min(verdicts.size(), from + MESSAGES_MAX)));
@@ -99,7 +108,7 @@ record QueueContext(
         return submit(topic, queue.partition().partition(), command);
     }
 
-    /** A command that carries messages is charged to the background share until it is applied. */
+    /** Submits a command. If it carries messages, it is charged to the background memory budget until it completes. */
     <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command) {
         if (!(command instanceof CopyMessagesCommand || command instanceof UnscheduleCommand)) {
             return host.submit(topic, partition, command);
@@ -110,7 +119,10 @@ record QueueContext(
         return submitted.whenComplete((answer, failure) -> background.release(bytes));
     }
 
-    /** The topic of a queue group, as everybody who was answered before has left them. */
+    /**
+     * Waits until this node has applied all acknowledged changes, then returns the topic. Fails unless the topic exists
+     * and the group is a queue group.
+     */
     CompletableFuture<Topic> upToDate(String group, String topic) {
         return host.caughtUp().thenApply(done -> {
             Topic found = state.requireTopic(topic);
@@ -119,7 +131,11 @@ record QueueContext(
         });
     }
 
-    /** @throws BrokerException {@link Reason#GROUP_NOT_FOUND} or {@link Reason#WRONG_ACK_MODE} */
+    /**
+     * Returns the settings of a queue group.
+     *
+     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#WRONG_ACK_MODE} for a log group
+     */
     GroupSettings requireQueue(String group) {
         GroupSettings settings = state.settings(group);
         if (!settings.isQueue()) {

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A queue group's messages in one topic.
+ * The statistics of a queue group in one topic.
  *
- * @param counts how many are ready, leased, delayed, blocked, parked and dead now, and how many were ever done, filtered, expired and removed
- * @param oldestAge of the oldest that is neither done nor dead; zero for none
- * @param stateBytes what its state takes of each node's heap
- * @param pauses why partitions hand out nothing new, for people; of many, only the first
+ * @param counts the current number of ready, leased, delayed, blocked, parked and dead messages, and the cumulative
+ *     number of done, filtered, expired and removed messages
+ * @param oldestAge the age of the oldest message that is neither done nor dead; zero if there is none
+ * @param stateBytes the heap that the group's state uses on each node
+ * @param pauses human-readable reasons why partitions are paused; a long list is shortened
  */
 public record QueueFigures(
         String topic,
@@ -34,7 +35,7 @@ public record QueueFigures(
             DeliveryState.BLOCKED,
             DeliveryState.PARKED);
 
-    /** Counted from the group's beginning. */
+    /** The final states, whose counts are cumulative since the group started. */
     public static final List<DeliveryState> ENDS =
             List.of(DeliveryState.DONE, DeliveryState.FILTERED, DeliveryState.EXPIRED, DeliveryState.REMOVED);
 

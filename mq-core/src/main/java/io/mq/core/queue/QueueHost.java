@@ -12,50 +12,65 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What queues need of the broker that they are part of.
+ * The broker services that queues depend on.
  *
  * <h2>Durability</h2>
- * A future completes when what it has changed is as durable as a message is, and applied on this node.
+ *
+ * When a future completes, its change is as durable as a published message and has been applied on this node.
  *
  * <h2>Threads</h2>
- * Any thread may call, and nothing here waits. Futures may complete on a journal's thread.
+ *
+ * All methods are thread-safe and non-blocking. Futures may complete on a journal thread.
  *
  * <h2>Failure</h2>
- * A {@link BrokerException} is thrown at once, or fails the future.
+ *
+ * A method either throws a {@link BrokerException} immediately or fails its future with one.
  */
 public interface QueueHost {
-    /** To the shard that holds the partition, whoever leads it. */
+    /** Submits a command to the shard that holds the partition, even if another node leads that shard. */
     <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command);
 
-    /** The batch as a log of the topic takes it: stamped, and sealed where the shard wants that. Refused while the disk is full. */
+    /**
+     * Builds a batch for one of the topic's logs: timestamped, and encrypted if the shard requires it. Throws while the
+     * disk is full.
+     */
     RecordBatch storable(Topic topic, PartitionId log, List<Record> records);
 
-    /** The same for copies that let a log be freed. They may use the disk space that publishing has to leave free. */
+    /**
+     * Like {@link #storable}, for copies that allow retention to free a log. These may use the reserved disk space that
+     * publishes must leave free.
+     */
     RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
 
-    /** Refuses a record that a producer could not publish to the topic. */
+    /** Throws if a producer would not be allowed to publish this record to the topic. */
     void requirePublishable(Topic topic, Record record);
 
     boolean leads(Topic topic, int partition);
 
-    /** The topic, also one that this node has yet to hear of. */
+    /** Looks up a topic, including a new topic whose creation this node has not applied yet. */
     CompletableFuture<Topic> topic(String name);
 
-    /** Completes when this node has applied all that any other has acknowledged. */
+    /** Completes when this node has applied every change that any node has acknowledged. */
     CompletableFuture<Void> caughtUp();
 
-    /** The same for the partitions of a topic, as far as their shards answer soon. Never fails. */
+    /** A best-effort {@link #caughtUp} for the shards of one topic. It waits only briefly and never fails. */
     CompletableFuture<Void> nearlyCaughtUp(Topic topic);
 
-    /** Makes an unknown group a queue group, and has it begin in the topic's partitions where it has not. */
+    /**
+     * Creates the group as a queue group if it does not exist, and stores its start offset in each partition of the
+     * topic that has none.
+     */
     CompletableFuture<Void> begin(String group, Topic topic, StartPosition start);
 
-    /** Has a queue group begin in partitions that were added to a topic of its. */
+    /** Stores a queue group's start offsets in partitions that were added to one of its topics. */
     CompletableFuture<Void> widen(String group, Topic topic);
 
-    /** The topic's dead-letter topic, created or widened to be {@linkplain Topic#mirroring mirroring} it. */
+    /**
+     * Returns the topic's dead-letter topic, after creating or extending it to {@linkplain Topic#mirroring mirror} the
+     * topic's partitions.
+     */
     CompletableFuture<Topic> deadLetters(Topic origin);
 
-    /** Why this node does not serve the streams of a group; empty where it is its home. */
+    /** Returns the error with which this node rejects the group's streams, or empty if it is the group coordinator. */
     Optional<BrokerException> refusalOfStreams(String group);
 }

@@ -19,23 +19,27 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the leader of a partition does for its queues and schedules though nobody consumes: ends leases, delays and lives, buries,
- * redrives, reads ahead so that figures are true, and has scheduled messages join the partition.
+ * The periodic queue maintenance that a partition's leader performs even without consumers. It expires leases, delays
+ * and TTLs, writes dead letters, advances redrives, reads ahead to keep the statistics accurate, and appends scheduled
+ * messages when they are due.
  */
 public final class QueueKeeper {
     private static final Logger LOG = System.getLogger(QueueKeeper.class.getName());
 
-    /** Ready messages that a queue knows by key, filter and expiry before anybody asks for them. */
+    /** The number of ready messages that a queue reads ahead of demand, to evaluate their keys, filter and expiry. */
     private static final int READ_AHEAD = 1000;
 
-    /** Of queues that have read nothing yet, in one step. Each holds about 2 kB, which is not charged, while it waits. */
+    /**
+     * The maximum number of queues that start their first read in one step. Each pending read holds about 2 kB that no
+     * memory budget covers.
+     */
     private static final int FIRST_READS_MAX = 256;
 
     private final QueueContext context;
     private final Copier copier;
     private final Chores chores;
 
-    /** Confined to {@link #step}. */
+    /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
     private Set<QueueId> braked = Set.of();
 
     QueueKeeper(QueueContext context) {
@@ -44,7 +48,10 @@ public final class QueueKeeper {
         this.chores = new Chores(context);
     }
 
-    /** To be called again and again, by one thread at a time: delays are as exact as that is frequent. */
+    /**
+     * Runs one maintenance pass. Must be called periodically, by one thread at a time. The interval determines the
+     * precision of delays.
+     */
     public void step() {
         StateView state = context.state();
         context.memory().measure();
@@ -90,7 +97,10 @@ public final class QueueKeeper {
                         .isPresent();
     }
 
-    /** Only the group's home can tell a new partition from one in which the group is just beginning, or being deleted. */
+    /**
+     * Starts the group in newly added partitions. Only the group coordinator does this, because other nodes cannot
+     * distinguish a new partition from a group that is being created or deleted.
+     */
     private void widen(String group, Topic topic) {
         if (!context.state().hasBegunEverywhere(group, topic)
                 && context.host().refusalOfStreams(group).isEmpty()) {
@@ -129,7 +139,8 @@ public final class QueueKeeper {
         Outlook outlook = backlog.outlook(context.now(), retries);
         int wanted = readAhead(queue, outlook);
         if (wanted == 0 && !outlook.isDue()) {
-            // The room has gone while this waited. Even an empty command would store a backlog.
+            // The memory was used up while this task waited. Submit nothing, because even an empty command would create
+            // a backlog.
             return CompletableFuture.completedFuture(false);
         }
         return context.intake()
@@ -144,9 +155,9 @@ public final class QueueKeeper {
     }
 
     /**
-     * Copies what queues need of a log below an offset, so that retention can take the rest.
+     * Copies the records below {@code start} that queues still need, so that retention can truncate the log.
      *
-     * @param then runs after each step that has not failed, so that a full disk is freed while the copying goes on
+     * @param then runs after each successful step, so that a full disk can be freed before all copying has finished
      */
     public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
         for (Backlog backlog : users) {
@@ -163,7 +174,7 @@ public final class QueueKeeper {
         }
     }
 
-    /** Completes when a topic can be deleted without taking unsettled messages of another topic with it. */
+    /** Completes when the topic can be deleted without losing unsettled messages of another topic. */
     public CompletableFuture<Void> prepareDeletion(Topic topic) {
         return DeadLetterDeletion.prepare(context, topic);
     }

@@ -30,10 +30,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * What people do with the messages of a queue group. Each call sees all that any node has answered before it. What concerns several
- * partitions may fail in some and be done in others; doing it again does no harm.
+ * The administrative operations on a queue group's messages. Each call sees every change that any node acknowledged
+ * before the call. An operation on several partitions may succeed in only some of them, and is safe to repeat.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class QueueOperations {
     private final QueueContext context;
@@ -44,7 +44,7 @@ public final class QueueOperations {
         this.dispatchers = dispatchers;
     }
 
-    /** @param members of a log group; refuses a group that does not exist */
+    /** @param members supplies the members of a log group, and throws if the group does not exist */
     public CompletableFuture<Explanation> explain(
             String topic, String group, MessagePlace message, Supplier<List<MemberDescription>> members) {
         return context.host()
@@ -60,7 +60,9 @@ public final class QueueOperations {
                         topic -> context.query(() -> new Browser(context, dispatchers, topic, group).list(request)));
     }
 
-    /** The next unsettled messages, of any queue group, that retention has removed from the partition itself. */
+    /**
+     * Returns the next page of messages that retention has deleted from the partition but a queue group still needs.
+     */
     public CompletableFuture<KeptMessages.Page> kept(String topic, int partition, long fromOffset) {
         if (fromOffset < 0) {
             throw Bounds.invalid("offset", "must not be negative");
@@ -75,17 +77,20 @@ public final class QueueOperations {
         return new Triage(context, this, topic, group);
     }
 
-    /** Makes parked and delayed messages ready; answers how many were. */
+    /** Makes parked and delayed messages ready, and returns the number of messages affected. */
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
         return settle(topic, group, messages, Verb.FREE);
     }
 
-    /** Gives up messages that are not leased; answers how many were open or dead. */
+    /** Drops the given messages unless they are leased, and returns the number of messages dropped. */
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
         return settle(topic, group, messages, Verb.SKIP);
     }
 
-    /** Gives up those that are in this state, dead or parked, when their shard applies the command; answers how many. */
+    /**
+     * Drops the given messages that are still in {@code state} (dead or parked) when the command is applied, and
+     * returns their number.
+     */
     CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
         return settle(topic, group, messages, state == DeliveryState.PARKED ? Verb.DISCARD_PARKED : Verb.DISCARD_DEAD);
     }
@@ -115,11 +120,11 @@ public final class QueueOperations {
     }
 
     /**
-     * Gives a dead or parked message another content, for this group alone.
+     * Changes the content of a dead or parked message, for this group only.
      *
-     * @param payload empty where it stays
-     * @param headers in the place of those of the same names
-     * @param removedHeaders their names; they go before the others are set
+     * @param payload the new payload, or empty to keep the current payload
+     * @param headers headers to set, replacing any with the same names
+     * @param removedHeaders the names of headers to remove before {@code headers} are set
      */
     public CompletableFuture<ListedMessage> edit(
             String topicName,
@@ -166,7 +171,7 @@ public final class QueueOperations {
         return redrive(topicName, group, request, false);
     }
 
-    /** @param continues whether a start adds to the last job even where that has finished */
+    /** @param continues whether a start request adds to the previous job even if that job has finished */
     CompletableFuture<RedriveProgress> redrive(
             String topicName, String group, RedriveRequest request, boolean continues) {
         return context.upToDate(group, topicName)

@@ -5,7 +5,7 @@ import io.mq.core.message.MessageId;
 import io.mq.core.message.Topic;
 import java.time.Instant;
 
-/** A message of a queue, at its place in its topic. */
+/** A queued message with its position in the source topic. */
 public record QueuedRecord(Topic topic, int partition, long offset, Instant appendTime, Record record) {
     public String messageId() {
         return MessageId.of(topic.partition(partition), offset);

@@ -23,10 +23,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Queue groups as their consumers have them. A {@link BrokerException} is thrown where a request is refused at once; a later refusal
- * fails the future.
+ * The entry point for consumers of queue groups. A request that is rejected immediately throws a
+ * {@link BrokerException}, and a later error fails the returned future.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Queues {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
@@ -37,7 +37,7 @@ public final class Queues {
     private final QueueOperations operations;
     private final QueueKeeper keeper;
 
-    /** @param background is charged with the messages that are loaded to be copied or to join their topic */
+    /** @param background the memory budget for messages that are loaded to be copied, or to be appended when due */
     public Queues(
             QueueHost host,
             StateView state,
@@ -72,10 +72,11 @@ public final class Queues {
     }
 
     /**
-     * Leases what is ready. A caller that goes away cancels this very future, and nothing stays leased to it.
+     * Leases ready messages. If the client disconnects, the caller must cancel the returned future itself (not a
+     * dependent stage), which releases any leased messages.
      *
-     * @param messagesMax 0 means 1
-     * @param wait for a first message
+     * @param messagesMax the maximum number of messages; 0 means 1
+     * @param wait how long to wait for the first message
      */
     public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
         int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
@@ -93,7 +94,11 @@ public final class Queues {
         return answer;
     }
 
-    /** @param prefetch how many unsettled messages the worker holds at the most; empty for what its group says */
+    /**
+     * Adds a streaming consumer to a queue group.
+     *
+     * @param prefetch the maximum number of unsettled messages for the worker; empty for the group's setting
+     */
     public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
         Optional<BrokerException> refusal = context.host().refusalOfStreams(request.group());
         if (refusal.isPresent()) {
@@ -114,7 +119,7 @@ public final class Queues {
                         .thenApply(begun -> topic));
     }
 
-    /** Answers a result for each, in their order. */
+    /** Settles messages and returns one result per settlement, in the same order. */
     public CompletableFuture<List<Settlement.Result>> settle(
             String topicName, String group, List<Settlement> settlements) {
         Bounds.require("settlements", settlements.size(), 0, Settlement.PER_CALL_MAX);
@@ -124,7 +129,10 @@ public final class Queues {
         return known.thenCompose(topic -> settler.settle(topic, group, settlements));
     }
 
-    /** Acknowledges the one message before an offset, whoever holds it. Doing so twice is fine, as it is for a commit. */
+    /**
+     * Acknowledges only the message at {@code nextOffset - 1}, regardless of which consumer holds it. Like an offset
+     * commit, this is idempotent.
+     */
     public CompletableFuture<Void> commit(Topic topic, QueueId queue, long nextOffset) {
         long offset = nextOffset - 1;
         return context.settle(topic, queue, List.of(new Verdict(offset, 0, Verb.COMMIT)))
@@ -143,7 +151,7 @@ public final class Queues {
                 });
     }
 
-    /** Of each topic of a queue group; none for a log group. */
+    /** Returns the statistics for each topic of a queue group, or an empty list for a log group. */
     public List<QueueFigures> figures(String group) {
         return context.state().settings(group).isQueue()
                 ? context.state().topicsOf(group).stream()
@@ -152,7 +160,10 @@ public final class Queues {
                 : List.of();
     }
 
-    /** Names the damaged messages that a group of either kind is not given: those of its queues, and scheduled ones. */
+    /**
+     * Describes the damaged messages that cannot be delivered to a group: its queued messages, if it is a queue group,
+     * and the topic's scheduled messages.
+     */
     public List<String> damage(String group, Topic topic) {
         Stream<String> queued = context.state().settings(group).isQueue()
                 ? IntStream.range(0, topic.partitions())
@@ -177,7 +188,7 @@ public final class Queues {
                                 .stream());
     }
 
-    /** Messages that are neither done nor dead; empty for a log group. */
+    /** Returns the number of messages that are neither done nor dead, or empty for a log group. */
     public Optional<Long> unsettled(String group, Topic topic, int partition) {
         return Optional.of(context.state())
                 .filter(state -> state.settings(group).isQueue())
@@ -187,7 +198,7 @@ public final class Queues {
                         QueueFigures.UNSETTLED.stream().mapToLong(counts::get).sum());
     }
 
-    /** What is wrong with the queues of this node as a whole, for its health. */
+    /** Returns the node-wide queue problems for the health check. */
     public List<String> problems() {
         return Stream.concat(memoryProblems().stream(), scheduledDamage(any -> true))
                 .toList();
@@ -200,7 +211,7 @@ public final class Queues {
                 : List.of();
     }
 
-    /** What a log group answers to who takes it for a queue group. */
+    /** Creates the error for a queue operation on a log group. */
     public static BrokerException logGroup(String group) {
         return BrokerException.of(
                 Reason.WRONG_ACK_MODE,

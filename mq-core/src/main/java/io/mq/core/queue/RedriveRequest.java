@@ -4,10 +4,10 @@ import io.mq.core.message.Bounds;
 import java.util.List;
 
 /**
- * What is to become of the job that hands a group its dead and parked messages again.
+ * A request to start, control or inspect a redrive, the job that delivers dead and parked messages again.
  *
- * @param messages of a start; none for all that are dead or parked at this moment
- * @param perSecond of a start, for all partitions together; 0 means 1000
+ * @param messages for a start, the messages to redrive; empty for all that are currently dead or parked
+ * @param perSecond for a start, the rate across all partitions; 0 means 1000
  */
 public record RedriveRequest(Action action, List<MessagePlace> messages, int perSecond) {
     public enum Action {

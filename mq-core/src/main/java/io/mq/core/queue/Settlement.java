@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a consumer says has become of a leased message.
+ * A consumer's request to settle a leased message, for example with an ack or a nack.
  *
- * @param delay of a nack, or of a renewed lease
- * @param reason for people; empty for none
+ * @param delay the retry delay for a nack, or the new lease duration for a renewal
+ * @param reason a human-readable failure reason, or the empty string
  */
 public record Settlement(String token, Action action, Optional<Duration> delay, String reason) {
     public static final int PER_CALL_MAX = QueueContext.MESSAGES_MAX;
@@ -32,7 +32,10 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
         PARK
     }
 
-    /** Has the message's state from here on, or why nothing has changed or nobody knows. */
+    /**
+     * The result of a settlement: either the message's new state, or an error. An error means that the settlement was
+     * rejected or that its outcome is unknown.
+     */
     public record Result(Optional<DeliveryState> state, Optional<BrokerException> failure) {
         static Result of(DeliveryState state) {
             return new Result(Optional.of(state), Optional.empty());
@@ -43,7 +46,9 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
         }
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /**
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the delay is out of range or not allowed for the action
+     */
     Verdict toVerdict(Token parsed) {
         Optional<Duration> checked = delay.filter(given -> action == Action.NACK || !given.isZero())
                 .map(given -> switch (action) {

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes consumers' verdicts to the partitions that they belong to. Safe for use by any thread; nothing here waits. */
+/** Groups consumers' settlements by partition and submits them as commands. Thread-safe and non-blocking. */
 final class Settler {
-    /** So many of the longest reasons fit the smallest journal. */
+    /**
+     * A command is submitted once its reasons exceed this many characters, so that it fits into the smallest journal.
+     */
     private static final int REASON_CHARS_MAX = 100_000;
 
     private final QueueContext context;
@@ -30,7 +32,7 @@ final class Settler {
         this.copier = new Copier(context);
     }
 
-    /** Verdicts for one command, and where their results belong. */
+    /** The settlements for one command, with their positions in the request. */
     private static final class Bundle {
         final List<Verdict> verdicts = new ArrayList<>();
         final List<Integer> positions = new ArrayList<>();
@@ -75,7 +77,10 @@ final class Settler {
                 });
     }
 
-    /** Drops the reasons that there is no memory for, so that a settlement itself is never refused. */
+    /**
+     * Submits settlements after dropping any reasons that exceed the memory budget. A settlement is therefore never
+     * rejected for lack of memory.
+     */
     private CompletableFuture<List<Optional<DeliveryState>>> settleWithinMemory(
             Topic topic, QueueId queue, List<Verdict> verdicts) {
         if (verdicts.stream().allMatch(verdict -> verdict.reason().isEmpty())) {
@@ -111,7 +116,10 @@ final class Settler {
                 .isPresent();
     }
 
-    /** Who is told that a message is dead finds its dead letter, as a rule. Where this fails, the partition's leader sees to it. */
+    /**
+     * Writes dead letters before responding, so that a client that sees a message as dead can normally find its dead
+     * letter. If this fails, the partition's leader writes them later.
+     */
     private CompletableFuture<List<Optional<DeliveryState>>> buried(
             Topic topic, QueueId queue, List<Optional<DeliveryState>> states) {
         return context.state()

@@ -8,34 +8,49 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
 
 /**
- * Keeps the state of all queues and scheduled messages within one and a half times {@code mq.queues.state-bytes-max}.
- * Applying a command never asks for memory, so whoever proposes one asks here first. Settling is never refused: what it may
- * add to a message counts from the message's admission on, as the state's {@linkplain Footprint#peak peak}.
+ * Keeps the state of all queues and scheduled messages within 1.5 times {@code mq.queues.state-bytes-max}. Applying a
+ * command cannot fail for lack of memory, so the proposer checks this budget first. Settlements are never rejected: the
+ * memory that they may add is reserved when a message enters the backlog, as part of the
+ * {@linkplain Footprint#peak peak} footprint.
  *
- * <p>The constants are percentages of the setting. Safe for use by any thread; nothing here waits.
+ * <p>The constants are percentages of that setting. Thread-safe and non-blocking.
  */
 public final class StateMemory {
-    /** Of what is used. Groups without workers must not take the room of those that have some. */
+    /**
+     * The memory usage at which read-ahead stops, so that groups without workers leave memory for groups with workers.
+     */
     private static final int READ_AHEAD_PERCENT = 50;
 
-    /** Of the peak. Messages alone reach the setting first, at a peak of 142 %. */
+    /**
+     * The peak footprint at which queues stop admitting messages. With only plain messages, actual usage reaches the
+     * configured limit first, at a peak of 142 %.
+     */
     private static final int ADMISSION_PERCENT = 146;
 
-    /** Of the peak. Up to here, each partition may have {@link #OPEN_ASSURED} open messages. */
+    /**
+     * Up to this peak footprint, each partition may still admit messages until it has {@link #OPEN_ASSURED} unsettled.
+     */
     private static final int ASSURED_PERCENT = 148;
 
-    /** Of the peak. Reasons and edits leave the rest to leases. */
+    /**
+     * The peak footprint at which failure reasons are dropped and edits are rejected. The remainder is kept for leases.
+     */
     private static final int OPTIONAL_PERCENT = 149;
 
-    /** Of the peak. From here on, a partition has one lease at a time, so workers can still drain it. */
+    /**
+     * Above this peak footprint, each partition is limited to one lease at a time, so that workers can still drain it.
+     */
     private static final int FULL_PERCENT = 150;
 
-    /** Of reasons. Those of retries leave room for those of dead and parked messages, which matter more. */
+    /**
+     * The limit on failure reasons when a message is retried. It leaves space for the more important reasons of dead
+     * and parked messages.
+     */
     private static final int RETRY_REASONS_PERCENT = 25;
 
     private static final int REASONS_PERCENT = 50;
 
-    /** Of scheduled messages: about 70 million at the default. */
+    /** The limit for scheduled messages, which allows about 70 million with the default setting. */
     private static final int SCHEDULED_PERCENT = 50;
 
     static final int OPEN_ASSURED = 100;
@@ -43,26 +58,26 @@ public final class StateMemory {
     private final StateView state;
     private final MemoryAccount account;
 
-    /** As last measured, with all claims that the measurement may have missed. Changed under {@code this}. */
+    /** The last measurement plus all reservations that it may have missed. Modified only while holding {@code this}. */
     private volatile Footprint estimate = Footprint.NONE;
 
-    /** Guarded by {@code this}. Claims whose commands may not have been applied yet. */
+    /** The sum of the reservations whose commands may not have been applied yet. Guarded by {@code this}. */
     private Footprint claimed = Footprint.NONE;
 
-    /** Guarded by {@code this}. All claims there have ever been. */
+    /** The running total of all reservations ever made. Guarded by {@code this}. */
     private Footprint everClaimed = Footprint.NONE;
 
     private volatile Footprint measured = Footprint.NONE;
     private volatile long scheduledBytes;
 
-    /** @param account its limit is the setting */
+    /** @param account the memory account, whose limit is {@code mq.queues.state-bytes-max} */
     public StateMemory(StateView state, MemoryAccount account) {
         this.state = state;
         this.account = account;
         measure();
     }
 
-    /** To be called several times a second, by one thread at a time. */
+    /** Measures the current footprint. Must be called several times a second, by one thread at a time. */
     void measure() {
         Footprint appliedBefore;
         synchronized (this) {
@@ -81,7 +96,7 @@ public final class StateMemory {
         return account.limit() * percent / 100;
     }
 
-    /** Whether queues admit no more messages than they are assured. */
+    /** Returns whether memory is so short that each queue admits only its guaranteed minimum of messages. */
     boolean isShort() {
         return freeBytes(measured) <= 0;
     }
@@ -90,7 +105,7 @@ public final class StateMemory {
         return Math.min(account.limit() - footprint.used(), percent(ADMISSION_PERCENT) - footprint.peak());
     }
 
-    /** Whether a queue may admit messages that no worker has asked for. */
+    /** Returns whether queues may read messages that no worker has requested yet. */
     boolean mayReadAhead() {
         return estimate.used() < percent(READ_AHEAD_PERCENT);
     }
@@ -99,19 +114,19 @@ public final class StateMemory {
         return outlook.leased() == 0 || measured.peak() < percent(FULL_PERCENT);
     }
 
-    /** How many messages a queue may admit. */
+    /** Returns the number of messages that the memory budget allows a queue to admit. */
     long room(Outlook outlook) {
         Footprint now = estimate;
         long assured = Math.min(OPEN_ASSURED - outlook.open(), messagesIn(percent(ASSURED_PERCENT) - now.peak()));
         return Math.max(0, Math.max(messagesIn(freeBytes(now)), assured));
     }
 
-    /** Rounded up, so that the room ends when the limit is reached. */
+    /** Converts bytes to a message count. Rounds up, so that the count becomes zero only when the limit is reached. */
     private static long messagesIn(long bytes) {
         return -Math.floorDiv(-bytes, Footprint.MESSAGE_BYTES_MAX);
     }
 
-    /** @throws BrokerException {@link Reason#LIMIT_REACHED} */
+    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if there is no memory for more scheduled messages */
     public void requireRoomToSchedule() {
         if (scheduledBytes >= percent(SCHEDULED_PERCENT)) {
             throw account.refusal(
@@ -121,7 +136,7 @@ public final class StateMemory {
         requireBelow(FULL_PERCENT);
     }
 
-    /** @throws BrokerException {@link Reason#LIMIT_REACHED} */
+    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if there is no memory for an edit */
     void requireRoomToEdit() {
         requireBelow(OPTIONAL_PERCENT);
     }
@@ -136,12 +151,14 @@ public final class StateMemory {
         return new Claim();
     }
 
-    /** The memory that one command may add. To be closed when the command has been applied, or has failed. */
+    /**
+     * A reservation of the memory that one command may add. Close it when the command has been applied or has failed.
+     */
     final class Claim implements AutoCloseable {
-        /** Guarded by the enclosing instance. */
+        /** The size of this reservation. Guarded by the enclosing instance. */
         private Footprint own = Footprint.NONE;
 
-        /** Returns for how many of the wanted messages there is room. */
+        /** Reserves memory for up to {@code wanted} messages, and returns the number reserved. */
         int addMessages(Outlook outlook, int wanted) {
             synchronized (StateMemory.this) {
                 int count = (int) Math.min(wanted, room(outlook));
@@ -151,14 +168,18 @@ public final class StateMemory {
             }
         }
 
-        /** Gives back the room of messages that were not admitted after all. */
+        /** Releases the memory of messages that were reserved but not admitted. */
         void removeMessages(int count) {
             synchronized (StateMemory.this) {
                 add(Footprint.of((long) -count * Footprint.MESSAGE_BYTES_MAX));
             }
         }
 
-        /** @param isRetry false where the message becomes dead or parked */
+        /**
+         * Reserves memory for a failure reason, and returns false if it does not fit.
+         *
+         * @param isRetry true if the message will be retried, false if it becomes dead or parked
+         */
         boolean tryAddReason(String reason, boolean isRetry) {
             Footprint more = Footprint.ofReason(reason);
             synchronized (StateMemory.this) {

@@ -32,36 +32,39 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads single records wherever they are. The last small batches, and pieces of large ones, stay on the heap, since workers
- * ask for their records one by one.
+ * Reads single records from any log. Recently read small batches and pieces of large batches are cached, because
+ * workers request records one at a time.
  *
- * <p>Safe for use by the delivery threads; waits for the disk.
+ * <p>Safe for concurrent use by the delivery threads. Its methods may block on disk reads.
  */
 final class StoredRecords {
     private static final int READ_BYTES = 32 << 10;
     private static final long KEPT_BYTES_MAX = 4 << 20;
 
-    /** Of the objects that stand for one batch here. */
+    /** The heap overhead of one cached batch. */
     private static final int BATCH_HEAP_BYTES = 256;
 
     private final StateView state;
     private final DeliveryContext context;
     private final DamagedRecords damaged;
 
-    /** The batch that was used last; may be null. */
+    /** The most recently used batch, or null. */
     private volatile Batch recent;
 
-    /** Guarded by {@code this}, with all that follows. By their first records. */
+    /**
+     * The cached batches, keyed by the location of their first record. This field and the next two are guarded by
+     * {@code this}.
+     */
     private final NavigableMap<Place, Batch> kept =
             new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
     private final Deque<Place> oldestFirst = new ArrayDeque<>();
     private long keptBytes;
 
-    /** @param bytes as {@link RecordCodec#weightOf} counts them */
+    /** @param bytes the record's size as computed by {@link RecordCodec#weightOf} */
     record Stored(Record record, int bytes, long appendedAt) {}
 
-    /** @param records none where nobody can read them */
+    /** @param records the encoded records; empty if the producer's data is malformed */
     private record Batch(
             Place first, int count, int uncompressedSize, long appendedAt, List<ByteBuffer> records, long heapBytes) {
         boolean has(Place place) {
@@ -82,26 +85,27 @@ final class StoredRecords {
     }
 
     /**
-     * Empty where it is gone for good, or where nobody can read what its producer sent.
+     * Reads a record. Returns empty if the record has been deleted or the producer's data is malformed.
      *
-     * @throws BrokerException where this node cannot read it, and another one or a later attempt may; see {@link
-     *     DamagedRecords#requireDamage}
+     * @throws BrokerException if this node cannot read the record now, although another node or a retry might; see
+     *     {@link DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
-        // Looked up twice, so that the batch can be evicted while this task waits for memory.
+        // Look the batch up twice instead of keeping a reference, so that it can be evicted while this task waits for
+        // memory.
         ReadPool.admit(remembered(place).map(Batch::uncompressedSize).orElse(0));
         Optional<Batch> batch = remembered(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
     }
 
-    /** The record of a queue's message, without what a dead letter says of it. */
+    /** Reads the record of a queued message. If the record is a dead letter, the dead-letter headers are removed. */
     Optional<Record> content(Topic topic, Place place) {
         return find(place)
                 .map(Stored::record)
                 .map(record -> place.log().topicId() == topic.id() ? record : DeadLetter.contentOf(record));
     }
 
-    /** What a message's consumer has said last. Once it is buried, only its dead letter has that. */
+    /** Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it. */
     String reasonOf(Item item) {
         return item.notes()
                 .deadLetter()
@@ -111,7 +115,9 @@ final class StoredRecords {
                 .orElse(item.notes().reason());
     }
 
-    /** Whether a record was found damaged before, and still is. Reads the disk only for such a one. */
+    /**
+     * Returns whether a record is known to be damaged and still is. Reads the disk only if damage was found earlier.
+     */
     boolean isDamaged(Place place) {
         if (damaged.find(place).isEmpty()) {
             return false;
@@ -161,7 +167,7 @@ final class StoredRecords {
             damaged.remove(place);
             return Optional.of(batch);
         } catch (OffsetOutOfRangeException e) {
-            // A log that makes way for another node's looks as if retention had emptied it.
+            // A log that is being replaced by another node's snapshot looks as if retention had emptied it.
             if (!state.log(place.log()).equals(Optional.of(log))) {
                 throw notHere();
             }
@@ -179,7 +185,8 @@ final class StoredRecords {
         try {
             return read(log, place, READ_BYTES);
         } catch (IOException e) {
-            // The damage may lie after the wanted batch: a truncated file, or a batch that cannot be decrypted.
+            // Retry with only the wanted batch, because the damage (a truncated file or an undecryptable batch) may
+            // come after it.
             return read(log, place, 1);
         }
     }
@@ -193,7 +200,7 @@ final class StoredRecords {
         return BrokerException.notLeading("this node does not have the message at the moment; ask again");
     }
 
-    /** Answers the first batch. */
+    /** Caches the leading batches of a slice and returns the first. */
     private Batch remember(Topic topic, PartitionId log, LogSlice slice) {
         List<Batch> batches = new ArrayList<>();
         long restored = 0;
@@ -202,7 +209,7 @@ final class StoredRecords {
             if (!batches.isEmpty() && restored > READ_BYTES) {
                 break;
             }
-            // The first one answers for the buffer that they all lie in.
+            // The first batch is charged for the read buffer that all the batches share.
             long heapBytes = batch.uncompressedSize()
                     + batch.uncompressedSize() / 16
                     + BATCH_HEAP_BYTES

@@ -8,10 +8,10 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import java.util.HexFormat;
 
-/** What settles a leased message: {@code <message id>-<lease id>}. Clients take it as it is. */
+/** The token that settles a leased message: {@code <message id>-<lease id>}. It is opaque to clients. */
 record Token(PartitionId partition, long offset, long leaseId) {
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} for what no receive from this topic has answered */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the token is malformed or belongs to another topic */
     static Token parse(String text, Topic topic) {
         int afterTopic = text.indexOf('-');
         int afterPartition = text.indexOf('-', afterTopic + 1);

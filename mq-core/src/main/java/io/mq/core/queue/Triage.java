@@ -15,13 +15,15 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Deals with all dead or parked messages of a queue that have failed in one way. It works in steps, so a failure may
- * leave a part done; asking again does the rest.
+ * Counts, discards or redrives a queue group's dead or parked messages by the cause and reason of their failure. It
+ * works in steps, so an operation that fails may be partly done. Repeating the request completes it.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Triage {
-    /** After so many, a delivery thread serves others. Each may mean reading its dead letter. */
+    /**
+     * The number of messages examined before the delivery thread is yielded. Each may require reading a dead letter.
+     */
     private static final int STEP_MESSAGES = 128;
 
     private final QueueContext context;
@@ -44,7 +46,9 @@ public final class Triage {
                 .thenApply(done -> tally);
     }
 
-    /** Gives messages up, and answers how many. One that leaves its state while this works is left alone. */
+    /**
+     * Discards the matching messages and returns their number. A message that changes state meanwhile is not discarded.
+     */
     public CompletableFuture<Integer> discard(DiscardRequest request) {
         return request.messages()
                 .map(named -> selectAmong(named, request.state(), request.filter()))
@@ -72,7 +76,7 @@ public final class Triage {
         return discarded;
     }
 
-    /** Redrives dead messages as one job. Where none matches, the job stays as it is. */
+    /** Redrives the matching dead messages as one job. If none match, the current job is unchanged. */
     public CompletableFuture<RedriveProgress> redrive(FailureFilter filter, int perSecond) {
         return select(DeliveryState.DEAD, filter).thenCompose(messages -> {
             CompletableFuture<RedriveProgress> progress =

@@ -9,7 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks one at a time on a shared pool, and a step after those that have come together. Safe for use by any thread.
+ * A serial executor on a shared thread pool. After each batch of queued tasks, it also runs a fixed {@code step}
+ * action. Thread-safe.
  */
 final class Turns implements Executor {
     private static final Logger LOG = System.getLogger(Turns.class.getName());
@@ -18,7 +19,9 @@ final class Turns implements Executor {
     private final Runnable step;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /** Wake-ups that no finished turn has answered; a turn runs or is due while there are some. */
+    /**
+     * The number of wake-ups not yet handled by a completed run. While it is positive, a run is active or scheduled.
+     */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
     Turns(Executor pool, Runnable step) {

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Who wants messages of a queue group, and on which terms.
+ * Identifies a consumer of a queue group and the options with which it receives messages.
  *
- * @param consumerId empty for a consumer that goes by its address
- * @param client where it is connected from, for people
- * @param start where a group begins that is new to the topic
- * @param lease empty for the group's
- * @param takesKeyRuns whether it may be sent several messages of one key together
- * @param permissionCheck runs before leased messages are read for the consumer, and throws if it may no longer have them
+ * @param consumerId the consumer's name; if empty, its address is used instead
+ * @param client the client's address, for display
+ * @param start where the group starts if it has not read the topic before
+ * @param lease the lease duration; empty for the group's setting
+ * @param takesKeyRuns whether the consumer accepts several messages with the same key at once
+ * @param permissionCheck runs before leased messages are read, and throws if the consumer is no longer authorized
  */
 public record WorkRequest(
         String topic,
@@ -46,7 +46,7 @@ public record WorkRequest(
         this(topic, group, consumerId, client, start, lease, takesKeyRuns, () -> {});
     }
 
-    /** Of a single call. */
+    /** Creates the request for a single receive call. */
     public WorkRequest(String topic, String group, String consumerId, String client, Optional<Duration> lease) {
         this(topic, group, consumerId, client, StartPosition.EARLIEST, lease, false);
     }

@@ -3,18 +3,22 @@ package io.mq.core.queue;
 import io.mq.core.error.BrokerException;
 
 /**
- * The receiving end of a queue's stream: an open call of some edge.
+ * The receiving end of a queue stream, implemented by the protocol layer for an open call.
  *
  * <h2>Threads</h2>
- * Called by one thread at a time, which must not be kept waiting.
+ *
+ * The methods are called by one thread at a time and must not block.
  */
 public interface Worker {
-    /** How many messages it can take now. When that grows, {@link Membership#resume} has to be called. */
+    /**
+     * Returns the number of messages that the worker can accept now. When this number grows, the worker must call
+     * {@link Membership#resume}.
+     */
     int room();
 
-    /** It has to open the parcel or release it. */
+    /** Passes a leased batch to the worker, which must either open or release it. */
     void take(Parcel parcel);
 
-    /** Nothing more follows. What it holds stays leased. */
+    /** Ends the stream. The worker's unsettled messages stay leased. */
     void end(BrokerException reason);
 }

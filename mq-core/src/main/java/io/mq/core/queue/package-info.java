@@ -1,2 +1,5 @@
-/** Work with single messages: leases them to queue groups, settles, buries, redrives and explains them, and has scheduled ones join their topics. */
+/**
+ * Queue groups: leasing, settling, dead-lettering, redriving and explaining individual messages. This package also
+ * appends scheduled messages to their topics when they are due.
+ */
 package io.mq.core.queue;

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a message must have to be found; all of it counts.
+ * The conditions of a search. A message must meet all of them.
  *
- * @param headers by name; an empty value stands for any
- * @param text in payload, key or a header, in any case; empty for all messages
+ * @param headers the required headers by name; an empty value matches any value
+ * @param text text that must occur in the payload, key or a header, ignoring case; empty to match all messages
  */
 public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, String text, Filter filter) {
 
-    /** Bounds the work for each byte that is searched. */
+    /** The maximum length of the search text, which bounds the work per searched byte. */
     private static final int TEXT_CHARS_MAX = 256;
 
     static final int PIECE_CHARS = 32 << 10;
@@ -32,7 +32,10 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
         text = folded(text);
     }
 
-    /** The lower case of a sigma depends on where the word ends, and the text may be a part of one. */
+    /**
+     * Converts text to lower case for comparison. Both lower-case forms of the Greek sigma are unified, because the
+     * form depends on the position in a word and the search text may be only part of a word.
+     */
     private static String folded(String text) {
         return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
     }
@@ -58,7 +61,9 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
                 || record.headers().stream().anyMatch(header -> isIn(header.name()) || isIn(header.value()));
     }
 
-    /** Piece by piece, since a large payload as text and in lower case would take six times its size. */
+    /**
+     * Searches UTF-8 bytes in chunks. Decoding and lower-casing a large payload at once would need six times its size.
+     */
     private boolean isIn(ByteBuffer bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
         ByteBuffer rest = bytes.duplicate();

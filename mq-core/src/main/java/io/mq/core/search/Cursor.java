@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a search goes on. The client keeps it, so any node can take the next request.
+ * The position at which a search continues. The client holds the cursor, so any node can serve the next request.
  *
- * @param ranges by partition
+ * @param ranges the offsets that remain to be searched, indexed by partition
  */
 record Cursor(int topicId, Direction direction, List<Range> ranges) {
 
-    /** @throws BrokerException where the text is no cursor of this topic and direction */
+    /** @throws BrokerException if the text is not a valid cursor for this topic and direction */
     static Cursor parse(String text, Topic topic, Direction direction) {
         return decode(text)
                 .filter(cursor -> cursor.topicId == topic.id()
@@ -54,7 +54,7 @@ record Cursor(int topicId, Direction direction, List<Range> ranges) {
         return ranges.stream().mapToLong(Range::size).sum();
     }
 
-    /** For the messages that come after all of these. */
+    /** Returns a cursor that is positioned at the end of each range, for following newer messages. */
     Cursor beyond() {
         return new Cursor(
                 topicId,

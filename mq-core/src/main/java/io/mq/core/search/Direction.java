@@ -1,6 +1,6 @@
 package io.mq.core.search;
 
-/** Which messages a search comes to first. */
+/** Whether a search starts with the newest or the oldest messages. */
 public enum Direction {
     NEWEST,
     OLDEST

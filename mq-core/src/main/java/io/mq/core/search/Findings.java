@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one request has found.
+ * The result of one search or tail request.
  *
- * @param scanned messages that it has looked at
- * @param remaining messages that have yet to be looked at
- * @param unsearched older messages that a tail has not looked at, although it has found fewer than it was to begin with
- * @param cursor to go on with; empty at the end of a search
+ * @param scanned the number of messages that this request examined
+ * @param remaining the number of messages that remain to be examined
+ * @param unsearched the number of older messages that a tail did not examine, if it found fewer initial messages than
+ *     requested
+ * @param cursor the cursor for the next request; empty when the search is complete
  */
 public record Findings(List<Hit> hits, long scanned, long remaining, long unsearched, Optional<String> cursor) {
 
-    /** @param payloadBytes as it is stored; the record may have fewer */
+    /** @param payloadBytes the stored size of the payload; the payload in {@code record} may be truncated */
     public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {}
 }

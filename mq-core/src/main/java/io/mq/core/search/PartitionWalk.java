@@ -14,9 +14,12 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Goes through a range of one partition, batch by batch, in either direction. Confined to its search. */
+/**
+ * Iterates over an offset range of one partition batch by batch, forward or backward. Used by a single search and not
+ * thread-safe.
+ */
 final class PartitionWalk {
-    /** A guess at how many messages a read holds, until one has shown their size. */
+    /** The initial estimate of the number of messages per read, used until a read reveals their actual size. */
     private static final int FIRST_STRIDE = 64;
 
     private final PartitionId partition;
@@ -25,7 +28,7 @@ final class PartitionWalk {
     private final boolean isBackward;
     private final int readBytes;
 
-    /** Read and not yet taken, the next one first. */
+    /** The batches that have been read but not yet consumed, in iteration order. */
     private final Deque<RecordBatch> batches = new ArrayDeque<>();
 
     private Range rest;
@@ -55,12 +58,12 @@ final class PartitionWalk {
         return rest;
     }
 
-    /** The walk with the lowest rank has the next message of the topic. */
+    /** Returns the sort key for merging partitions by time. The partition with the lowest rank has the next message. */
     long rank() {
         return rank;
     }
 
-    /** Ranks the next batch by its header alone, and answers whether there is one. */
+    /** Computes the rank of the next batch from its header. Returns false if no batch remains. */
     boolean tryRank() {
         if (rest.size() == 0) {
             return false;
@@ -68,7 +71,7 @@ final class PartitionWalk {
         OptionalLong time = batches.isEmpty()
                 ? log.findAppendTime(nextOffset())
                 : OptionalLong.of(batches.element().appendTimeMillis());
-        // A batch without a time goes first: reading it tells what is wrong.
+        // If the timestamp cannot be read, rank the batch first, so that reading it reveals the problem.
         rank = time.isEmpty() ? Long.MIN_VALUE : (isBackward ? -1 : 1) * time.getAsLong();
         return true;
     }
@@ -87,7 +90,7 @@ final class PartitionWalk {
         return offset;
     }
 
-    /** The batch with the next offset; empty where retention has just taken what was to be read. */
+    /** Returns the batch that contains the next offset, or empty if retention has just deleted it. */
     Optional<RecordBatch> takeBatch() throws IOException {
         try {
             if (batches.isEmpty()) {
@@ -110,7 +113,10 @@ final class PartitionWalk {
                 .forEach(isBackward ? batches::addFirst : batches::addLast);
     }
 
-    /** A log is read forward only, so this guesses where to begin, and halves the distance while a read falls short. */
+    /**
+     * Reads the batches at the end of the remaining range. A log can only be read forward, so this estimates the start
+     * offset, and halves the distance to the end until a read reaches the end.
+     */
     private LogSlice lastSlice() throws IOException, OffsetOutOfRangeException {
         Optional<LogSlice> piece = context.batches().findPiece(partition, rest.to() - 1);
         if (piece.isPresent()) {
@@ -126,7 +132,7 @@ final class PartitionWalk {
             context.batches().loadBefore(partition, log, batch, rest.to());
         }
         long messages = slice.nextOffset() - slice.batches().get(0).baseOffset();
-        // The next read aims at three quarters of its room, since messages differ in size.
+        // Aim to fill only three quarters of the next read, because message sizes vary.
         stride = slice.batches().size() == 1 && slice.sizeInBytes() > readBytes / 2
                 ? 1
                 : Math.max(1, messages * readBytes * 3 / 4 / slice.sizeInBytes());

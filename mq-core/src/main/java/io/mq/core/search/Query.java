@@ -3,11 +3,11 @@ package io.mq.core.search;
 import java.util.Optional;
 
 /**
- * What a search or a tail looks for.
+ * The parameters of a search or tail request.
  *
- * @param partition empty for all
- * @param payloadBytesMax longer payloads are searched whole, and cut in the answer
- * @param cursor of the answer before; empty for the first
+ * @param partition the partition to search; empty for all partitions
+ * @param payloadBytesMax longer payloads are searched in full but truncated in the response
+ * @param cursor the cursor from the previous response; empty for the first request
  */
 public record Query(
         String topic,

@@ -1,6 +1,6 @@
 package io.mq.core.search;
 
-/** Offsets of a partition that have yet to be looked at: {@code from} is the first, {@code to} is behind the last. */
+/** The offsets of a partition that remain to be searched. {@code from} is inclusive and {@code to} is exclusive. */
 record Range(long from, long to) {
     Range {
         to = Math.max(from, to);

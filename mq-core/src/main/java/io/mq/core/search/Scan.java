@@ -22,20 +22,25 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
-/** The work of one request: merges partitions by time until it has found or read enough. One thread at a time. */
+/**
+ * Executes one search request. It merges the partitions by time until it has enough results or reaches its cost limit.
+ * Not thread-safe.
+ */
 final class Scan {
-    /** With {@link #TIME_MAX}, what one request may cost, so that the next one gets its turn. */
+    /** Together with {@link #TIME_MAX}, limits the cost of one request so that it does not starve other requests. */
     private static final long SCANNED_BYTES_MAX = 64 << 20;
 
     private static final Duration TIME_MAX = Duration.ofSeconds(2);
 
-    /** An answer is on the heap several times over while it becomes JSON. */
+    /**
+     * The maximum size of the results. It is small because converting them to JSON makes several copies on the heap.
+     */
     private static final long FOUND_BYTES_MAX = 2 << 20;
 
-    /** What all partitions together read ahead. */
+    /** The maximum read-ahead across all partitions. */
     private static final int AHEAD_BYTES_MAX = 4 << 20;
 
-    /** Larger reads are no faster. */
+    /** The maximum size of one read. Larger reads are not faster. */
     private static final int READ_BYTES_MAX = 128 << 10;
 
     private final StateView state;
@@ -71,7 +76,10 @@ final class Scan {
         return hits.size() >= query.messagesMax() || foundBytes >= FOUND_BYTES_MAX;
     }
 
-    /** Looks at one batch at the least, where there is one, and answers what is left. */
+    /**
+     * Scans from the cursor until a limit is reached, and returns a cursor for the remainder. A new scan always
+     * examines at least one batch, if there is any.
+     */
     Cursor advance(Cursor cursor) {
         long beginNanos = context.nanoClock().getAsLong() - spentNanos;
         Sieve sieve = Sieve.of(state, topic, "", context.clock().millis());
@@ -139,7 +147,7 @@ final class Scan {
         }
     }
 
-    /** A hit is a copy, so that a small record does not keep its whole batch on the heap. */
+    /** Adds a copy of the record to the results, so that a small record does not keep its whole batch on the heap. */
     private void keep(Place place, RecordBatch batch, Record record) {
         int payloadBytes = record.payload().remaining();
         Record kept = new Record(

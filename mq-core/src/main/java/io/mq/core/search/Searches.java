@@ -21,18 +21,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Searches topics and follows their ends. Each request sees all that any node has acknowledged before it.
+ * Searches and tails topics. Each request sees every message that any node acknowledged before the request.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Searches {
-    /** Running and waiting. With two threads, the last one is answered after 16 s at worst. */
+    /** The maximum number of running and queued searches. With two threads, the last one completes within 16 s. */
     private static final int SEARCHES_MAX = 16;
 
-    /** Far more than people watch, since the tail of a client that has gone stays until its wait ends. */
+    /**
+     * The maximum number of waiting tails. It is generous because the tail of a disconnected client remains until its
+     * wait time ends.
+     */
     private static final int TAILS_MAX = 128;
 
-    /** A tail looks at the partitions' ends so often. Being woken would cost each append something. */
+    /** The interval at which a tail polls the log ends. Notifying tails instead would add a cost to every append. */
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
     private final StateView state;
@@ -44,7 +47,7 @@ public final class Searches {
     private final Semaphore tailRoom = new Semaphore(TAILS_MAX);
     private volatile boolean isDraining;
 
-    /** The threads of both executors wait for the disk, and must not be interrupted. */
+    /** Creates the search service. The threads of both executors block on the disk and must not be interrupted. */
     public Searches(
             StateView state,
             DeliveryContext context,
@@ -58,7 +61,10 @@ public final class Searches {
         this.tailing = tailing;
     }
 
-    /** Searches what was stored at the first request. An answer may be empty and have a cursor. */
+    /**
+     * Searches the messages that existed at the time of the first request. A response may have no hits but still have a
+     * cursor.
+     */
     public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
         return admit(searchRoom, searching, query, topic -> {
             Scan scan = new Scan(state, context, topic, query);
@@ -76,9 +82,10 @@ public final class Searches {
     }
 
     /**
-     * Waits for messages behind the query's cursor, or behind the topic's end, and answers them oldest first.
+     * Waits for messages after the query's cursor, or after the current end of the topic, and returns them oldest
+     * first.
      *
-     * @param last without a cursor, so many of the newest matches are answered at once, as far as one request finds them
+     * @param last if the query has no cursor, up to this many of the newest existing matches are returned immediately
      */
     public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
         if (last > 0 && query.cursor().isEmpty()) {
@@ -102,7 +109,7 @@ public final class Searches {
                         deadlineNanos));
     }
 
-    /** Answers the tails that wait, and takes no more requests. */
+    /** Completes the waiting tails and rejects new requests. */
     public void drain() {
         isDraining = true;
     }
@@ -169,7 +176,7 @@ public final class Searches {
         return pause.thenCompose(over -> follow(topic, scan, rest, deadlineNanos));
     }
 
-    /** A partition that was added meanwhile is read from its start. */
+    /** Extends the cursor to the current end of each partition. A newly added partition is read from its start. */
     private Cursor toEnds(Topic topic, Cursor cursor) {
         List<Range> ranges = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions(); partition++) {

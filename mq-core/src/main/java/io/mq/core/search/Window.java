@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The part of each partition that is searched. All bounds are inclusive. */
+/** The time and offset range that is searched in each partition. All bounds are inclusive. */
 public record Window(
         Optional<Instant> since, Optional<Instant> until, Optional<Long> fromOffset, Optional<Long> toOffset) {
     public static final Window ALL = new Window(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());

@@ -1,2 +1,5 @@
-/** Finds messages in all partitions of a topic, in bounded steps and on threads that no consumer waits for. */
+/**
+ * Searches for messages across the partitions of a topic. Searches run in bounded steps on their own threads, so they
+ * do not delay consumers.
+ */
 package io.mq.core.search;
