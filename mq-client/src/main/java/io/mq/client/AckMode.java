@@ -1,9 +1,12 @@
 package io.mq.client;
 
-/** How a consumer group keeps its progress. */
+/** How a consumer group tracks which messages it has processed. */
 public enum AckMode {
-    /** In order, one {@link Consumer} to a partition, by committed offset. */
+    /**
+     * A log group. Each partition is read in order by one {@link Consumer}, and the group commits an offset per
+     * partition.
+     */
     LOG,
-    /** Each message is leased to one {@link QueueWorker}, and settled by itself. */
+    /** A queue group. Each message is leased to one {@link QueueWorker} and is settled individually. */
     QUEUE
 }

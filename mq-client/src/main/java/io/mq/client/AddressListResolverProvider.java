@@ -21,21 +21,24 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Resolves targets of the form {@code mq:///host:port,host:port}: a list of servers, tried in this order. Found by gRPC
- * through the service loader.
+ * A gRPC name resolver for targets of the form {@code mq:///host:port,host:port}. The servers are tried in the listed
+ * order. This class is public only so that gRPC can load it through the service loader.
  */
 public final class AddressListResolverProvider extends NameResolverProvider {
 
     static final String SCHEME = "mq";
 
-    /** Below gRPC's own 5: a target without a scheme is still the application's name for something in DNS. */
+    /**
+     * Lower than the priority of gRPC's DNS resolver (5), so that targets without a scheme are still resolved through
+     * DNS.
+     */
     private static final int PRIORITY = 4;
 
-    /** The target that stands for these servers. */
+    /** Returns the gRPC target string for these servers. */
     static String target(List<ServerAddress> addresses) {
         String path = addresses.stream().map(ServerAddress::toString).collect(Collectors.joining(",", "/", ""));
         try {
-            // Escapes the brackets of IPv6.
+            // This constructor escapes the brackets around IPv6 addresses.
             return new URI(SCHEME, "", path, null).toString();
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("these addresses make no URI: " + addresses, e);
@@ -80,7 +83,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
                 args.getSynchronizationContext()::execute);
     }
 
-    /** Looks hosts up anew whenever a connection is to be made. */
+    /** Resolves the host names again each time gRPC asks for a refresh before connecting. */
     private static final class AddressListResolver extends NameResolver {
 
         private final List<ServerAddress> addresses;
@@ -120,7 +123,8 @@ public final class AddressListResolverProvider extends NameResolverProvider {
             List<EquivalentAddressGroup> groups = new ArrayList<>();
             UnknownHostException unknown = null;
             for (ServerAddress address : order.of(addresses)) {
-                // Otherwise each would have to prove that it is the first.
+                // Give each server its own authority. Otherwise TLS would verify every server against the first host
+                // name.
                 Attributes itsOwnName = Attributes.newBuilder()
                         .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, address.toString())
                         .build();

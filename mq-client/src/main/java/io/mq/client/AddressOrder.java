@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The order in which a client tries its servers: as the application has listed them, with servers that fell silent at
- * the end.
+ * The order in which a client tries its servers. This is the configured order, rotated so that unresponsive servers
+ * come last.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class AddressOrder {
 
-    /** By this key, the client's channel passes the order to the resolver of its addresses. */
+    /** The key under which the channel passes this object to its name resolver. */
     static final NameResolver.Args.Key<AddressOrder> KEY = NameResolver.Args.Key.create("mq-address-order");
 
     private final AtomicInteger skipped = new AtomicInteger();
 
-    /** Puts the first server at the end. */
+    /** Moves the first server to the end of the order. */
     void skipFirst() {
         skipped.incrementAndGet();
     }

@@ -22,10 +22,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Topics and consumer groups. Every method returns at once; its future completes on the client's callback executor, or
- * fails with an {@link MqException}, within the client's deadline.
+ * Manages topics and consumer groups. Obtain an instance from {@link MqClient#admin}.
  *
- * <p>Safe for use by any thread.
+ * <p>All methods return immediately. The returned future completes on a callback thread within the client's deadline,
+ * either with the result or with an {@link MqException}.
+ *
+ * <p>Thread-safe.
  */
 public final class Admin {
 
@@ -36,9 +38,10 @@ public final class Admin {
     }
 
     /**
-     * Creates a topic. One that is there with the same settings is fine; with others it is {@code TOPIC_EXISTS}.
+     * Creates a topic. If the topic already exists with the same partition count and settings, the call succeeds. If it
+     * exists with different ones, the call fails with {@code TOPIC_EXISTS}.
      *
-     * @param partitions order is kept within each; at least 1
+     * @param partitions the number of partitions, at least 1. Messages are ordered only within a partition.
      */
     public CompletableFuture<TopicInfo> createTopic(String name, int partitions, TopicSettings settings) {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
@@ -51,7 +54,7 @@ public final class Admin {
                 .thenApply(TopicInfo::of);
     }
 
-    /** Creates a topic that sets nothing for itself. */
+    /** Creates a topic with the broker's default settings. */
     public CompletableFuture<TopicInfo> createTopic(String name, int partitions) {
         return createTopic(name, partitions, TopicSettings.NONE);
     }
@@ -64,9 +67,9 @@ public final class Admin {
     }
 
     /**
-     * Lists topics whose name begins with a prefix.
+     * Lists the topics whose names start with {@code prefix}.
      *
-     * @param pageToken of the page before; empty for the first one
+     * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
      */
     public CompletableFuture<Page<TopicSummary>> listTopics(String prefix, String pageToken) {
         ListTopicsRequest request = ListTopicsRequest.newBuilder()
@@ -79,9 +82,10 @@ public final class Admin {
     }
 
     /**
-     * Adds partitions or changes settings. What is left out stays.
+     * Adds partitions to a topic or changes its settings. Settings that are empty keep their current values.
      *
-     * @param partitions the new number, at least the present one
+     * @param partitions the new number of partitions, which cannot be lower than the current number; empty for no
+     *     change
      */
     public CompletableFuture<TopicInfo> alterTopic(String name, OptionalInt partitions, TopicSettings settings) {
         AlterTopicRequest request = AlterTopicRequest.newBuilder()
@@ -94,7 +98,7 @@ public final class Admin {
                 .thenApply(TopicInfo::of);
     }
 
-    /** Deletes a topic with its messages and all offsets committed in it. */
+    /** Deletes a topic, its messages, and all offsets that groups have committed for it. */
     public CompletableFuture<Void> deleteTopic(String name) {
         DeleteTopicRequest request =
                 DeleteTopicRequest.newBuilder().setName(name).build();
@@ -103,9 +107,9 @@ public final class Admin {
     }
 
     /**
-     * Lists groups whose name begins with a prefix.
+     * Lists the consumer groups whose names start with {@code prefix}.
      *
-     * @param pageToken of the page before; empty for the first one
+     * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
      */
     public CompletableFuture<Page<String>> listGroups(String prefix, String pageToken) {
         ListConsumerGroupsRequest request = ListConsumerGroupsRequest.newBuilder()
@@ -116,7 +120,7 @@ public final class Admin {
                 .thenApply(answer -> Page.of(List.copyOf(answer.getConsumerGroupsList()), answer.getNextPageToken()));
     }
 
-    /** Who is in a group, who reads what, and how far behind it is. */
+    /** Returns a group's members, partition assignments, lag and settings. */
     public CompletableFuture<GroupInfo> describeGroup(String group) {
         DescribeConsumerGroupRequest request = DescribeConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(group)
@@ -125,14 +129,18 @@ public final class Admin {
                 .thenApply(GroupInfo::of);
     }
 
-    /** Changes a group's settings, and creates a group that is not there. Answers all of its settings. */
+    /**
+     * Changes a group's settings, and creates the group if it does not exist. Returns all of the group's settings after
+     * the change.
+     */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings) {
         return alterGroup(group, settings, List.of());
     }
 
     /**
-     * As {@link #alterGroup(String, GroupSettings)}, and adds topics to the group. It reads them from their oldest message on,
-     * and a topic that keeps unsettled messages keeps them for it from now on, before any worker has connected.
+     * Like {@link #alterGroup(String, GroupSettings)}, but also adds topics to the group. The group starts at the
+     * oldest message of each added topic. A topic with {@link TopicSettings#keepUnsettled} retains messages for the
+     * group from now on, even before a worker connects.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings, List<String> topics) {
         AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
@@ -144,7 +152,7 @@ public final class Admin {
                 .thenApply(GroupSettings::new);
     }
 
-    /** Why a message was or was not delivered to a group of either kind. */
+    /** Explains why a message was or was not delivered to a log group or a queue group. */
     public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace place) {
         ExplainDeliveryRequest request = ExplainDeliveryRequest.newBuilder()
                 .setTopic(topic)
@@ -156,12 +164,14 @@ public final class Admin {
                 .thenApply(Explanation::of);
     }
 
-    /** A queue group's figures, dead letters and other waiting messages in a topic. */
+    /**
+     * Returns a {@link QueueAdmin} for a queue group's statistics, dead letters and unsettled messages in one topic.
+     */
     public QueueAdmin queue(String topic, String group) {
         return new QueueAdmin(connection, topic, group);
     }
 
-    /** What a group has committed in a topic. */
+    /** Returns a group's committed offset and lag for each partition of a topic. */
     public CompletableFuture<List<GroupInfo.Progress>> offsets(String topic, String group) {
         FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
                 .setTopic(topic)
@@ -174,10 +184,11 @@ public final class Admin {
     }
 
     /**
-     * Commits for a group from outside of it.
+     * Commits an offset for a group without joining the group.
      *
-     * @param offset the NEXT one that the group is to read; one behind what is committed changes nothing
-     * @return what is committed then
+     * @param offset the offset of the <em>next</em> message to read. An offset below the committed offset has no
+     *     effect; use {@link #seek} to move back.
+     * @return the committed offset after the call
      */
     public CompletableFuture<Long> commit(TopicPartition partition, String group, long offset) {
         CommitOffsetRequest request = CommitOffsetRequest.newBuilder()
@@ -191,10 +202,10 @@ public final class Admin {
     }
 
     /**
-     * Moves a group, forward or back, in one partition or in all of them or in none.
+     * Moves a group's committed offsets forward or backward. The change is atomic for all partitions in the same shard.
      *
-     * @param partition empty for all; an offset belongs to one
-     * @param dryRun only tell what would be done
+     * @param partition the partition to move, or empty for all partitions. A seek to an offset requires a partition.
+     * @param dryRun if true, returns the result without changing anything
      */
     public CompletableFuture<List<Sought>> seek(
             String topic, String group, OptionalInt partition, StartFrom to, boolean dryRun) {
@@ -209,7 +220,7 @@ public final class Admin {
                         answer.getPartitionsList().stream().map(Sought::of).toList());
     }
 
-    /** Forgets what a group has committed. One with members is {@code GROUP_HAS_MEMBERS}. */
+    /** Deletes a group and its committed offsets. Fails with {@code GROUP_HAS_MEMBERS} if the group has members. */
     public CompletableFuture<Void> deleteGroup(String group) {
         DeleteConsumerGroupRequest request =
                 DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();

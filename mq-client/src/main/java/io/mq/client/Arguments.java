@@ -1,6 +1,6 @@
 package io.mq.client;
 
-/** Checks of what the application passes in. */
+/** Validates arguments that the application passes to the client. */
 final class Arguments {
 
     private Arguments() {}

@@ -6,67 +6,69 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * One assignment of a partition to this consumer: what was received, and how far the application is. A seek replaces it
- * by a new one.
+ * The state of one partition while it is assigned to this consumer: the buffered batches and the application's
+ * progress. A seek replaces this object with a new one.
  *
  * <p>Guarded by the {@link ConsumerLock}.
  *
- * <p>Invariant: committed <= processed <= position.
+ * <p>Invariant: {@code committed <= processed <= position}.
  */
 final class AssignedPartition {
 
     final TopicPartition partition;
 
-    /** The generation that commits have to carry. */
+    /** The generation of the assignment. Commits must include it, so that the server can reject stale ones. */
     long generation;
 
-    /** Of the stream that brings its messages. */
+    /** The credit counter of the stream on which this partition's messages arrive. */
     TakenCredit credit;
 
-    /** Batches that were received and not handed out, in order. */
+    /** The batches that were received but not yet delivered to the application, in offset order. */
     final Queue<RecordBatch> received = new ArrayDeque<>();
 
-    /** The batch from which messages are being handed out, or null. */
+    /** The batch that has been partly delivered to the application, or null. */
     ConsumedBatch current;
 
-    /** The next offset that the server sends. */
+    /** The next offset that the server is expected to send. */
     long expected;
 
-    /** The next offset to hand out; messages below it are skipped. */
+    /** The next offset to deliver to the application. Received messages below this offset are skipped. */
     long position;
 
     /** The first offset that the application has not processed. */
     long processed;
 
-    /** The next offset that the group reads, as far as this consumer knows. */
+    /** The group's committed offset, as last known to this consumer. */
     long committed;
 
-    /** The highest offset that may be committed: a commit of it was sent and has not failed. */
+    /** The highest offset sent in a commit that has not failed. The server may have committed up to this offset. */
     long commitAsked;
 
-    /** Bytes of what was received and not handed out. */
+    /** The total size of the batches in {@link #received}. */
     long receivedBytes;
 
-    /** The messages in those bytes. */
+    /** The number of messages in {@link #received}. */
     long receivedMessages;
 
-    /** Whether the application was told of the assignment, so that messages may follow. */
+    /** Whether the rebalance listener has been notified of the assignment. No messages are delivered before that. */
     boolean announced;
 
     boolean paused;
 
     /**
-     * Whether batches were dropped, because they were damaged or the partition paused, and have to be asked for again.
+     * Whether batches were dropped and must be fetched again, because they were corrupt or the partition was paused.
      */
     boolean hasHole;
 
-    /** Whether the partition goes to another consumer, so that nothing more is handed out. */
+    /** Whether the server has revoked the partition. No more messages are delivered after that. */
     boolean revoked;
 
-    /** Whether a seek is under way, so that nothing received before it is handed out. */
+    /**
+     * Whether a seek is in progress. Incoming batches are dropped until the server starts sending from the new offset.
+     */
     boolean soughtAway;
 
-    /** Whether the partition stands in the {@link ReadyLine}. */
+    /** Whether the partition is currently queued in the {@link ReadyLine}. */
     boolean inLine;
 
     AssignedPartition(TopicPartition partition, long generation, long offset) {
@@ -82,7 +84,7 @@ final class AssignedPartition {
     /**
      * Continues the assignment on a new stream.
      *
-     * @param offset at which the server begins, which may be behind what was handed out
+     * @param offset the offset from which the server will send, which may be lower than {@link #position}
      */
     void resume(long nextGeneration, long offset) {
         generation = nextGeneration;
@@ -97,27 +99,27 @@ final class AssignedPartition {
     }
 
     /**
-     * Whether this consumer alone has had the partition since, and nobody has moved the group: the generation is the
-     * next one, and the offset is one that it has committed, or may have.
+     * Returns whether a new assignment continues this one, with no other owner and no seek in between. That is the case
+     * if the generation is the next one, and the offset is one that this consumer has or may have committed.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
         return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitAsked);
     }
 
-    /** There is nothing to hand out below this offset. */
+    /** Skips the unreadable messages below {@code nextOffset}. */
     void passOver(long nextOffset) {
         processed = processed == position ? nextOffset : processed;
         position = nextOffset;
     }
 
-    /** Drops the batches that were received and not opened. */
+    /** Discards the buffered batches whose delivery has not started. */
     void dropReceived() {
         received.clear();
         receivedBytes = 0;
         receivedMessages = 0;
     }
 
-    /** How far the partition was received. */
+    /** Returns the partition, its generation and the next expected offset, in the form that is sent to the server. */
     Position toPosition() {
         return Position.newBuilder()
                 .setTopic(partition.topic())
@@ -127,7 +129,10 @@ final class AssignedPartition {
                 .build();
     }
 
-    /** Has a new stream begin behind what is here, or where nothing is missing. */
+    /**
+     * Sets the offset from which a new stream must send. This is normally the offset after the buffered batches. If
+     * batches were dropped, the buffer is discarded and the stream starts at {@link #position}.
+     */
     void expectRest() {
         if (hasHole) {
             credit.takeInVain(this);
@@ -141,9 +146,7 @@ final class AssignedPartition {
         return announced && !paused && !revoked && (current != null || !received.isEmpty());
     }
 
-    /**
-     * Returns an assignment that begins at another offset, after a seek. This one is outdated then.
-     */
+    /** Returns the assignment that replaces this one after a seek to {@code offset}. */
     AssignedPartition movedTo(long offset) {
         AssignedPartition moved = new AssignedPartition(partition, generation, offset);
         moved.announced = announced;

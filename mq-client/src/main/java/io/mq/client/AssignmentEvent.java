@@ -1,6 +1,6 @@
 package io.mq.client;
 
-/** What happened to a partition of a consumer, for the application. */
+/** A change in a consumer's assignment, to be reported to the {@link RebalanceListener}. */
 record AssignmentEvent(Change change, AssignedPartition partition) {
 
     enum Change {

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * The partitions that a consumer reads, on the stream that is open or on the one before, and what the application has
- * to be told of them.
+ * Tracks the partitions that are assigned to a consumer, including those of a lost stream, and queues the events for
+ * the {@link RebalanceListener}.
  *
- * <p>Safe for use by any thread, but for what says that the caller holds the lock.
+ * <p>Thread-safe, except for the methods that require the caller to hold the lock.
  */
 final class Assignments {
 
@@ -23,7 +23,9 @@ final class Assignments {
 
     private final Map<TopicPartition, AssignedPartition> assigned = new HashMap<>();
 
-    /** Partitions of a stream that was lost, until they are assigned again or known to belong to others. */
+    /**
+     * The partitions of a lost stream. They stay here until the server assigns them again or they are declared lost.
+     */
     private final Map<TopicPartition, AssignedPartition> suspended = new HashMap<>();
 
     private final Queue<AssignmentEvent> events = new ArrayDeque<>();
@@ -36,13 +38,14 @@ final class Assignments {
         this.line = line;
     }
 
-    // ---- what the server says
+    // ---- events from the server
 
     /**
-     * Notes that the server has assigned a partition to this consumer.
+     * Records that the server has assigned a partition to this consumer.
      *
-     * @param credit of the stream that brings the partition's messages
-     * @return whether it continues the assignment of the lost stream, whose unanswered commits are then sent again
+     * @param credit the credit counter of the stream on which the partition's messages will arrive
+     * @return true if this continues the assignment from a lost stream, in which case the caller resends the pending
+     *     commits
      */
     boolean assign(TopicPartition name, long generation, long offset, TakenCredit credit) {
         boolean[] continued = new boolean[1];
@@ -74,7 +77,7 @@ final class Assignments {
         if (present == null || present.revoked) {
             return new AssignedPartition(name, generation, offset);
         }
-        // The group was moved while this consumer stays: the application is told of no change.
+        // A seek moved the group's offset. This consumer keeps the partition, so the rebalance listener gets no event.
         AssignedPartition moved = move(present, offset);
         moved.generation = generation;
         return moved;
@@ -91,7 +94,7 @@ final class Assignments {
         });
     }
 
-    /** Notes that the stream was lost. How far each partition was stays known, in case it is assigned again. */
+    /** Suspends all partitions after the stream was lost. Their positions are kept in case they are assigned again. */
     void suspend() {
         lock.change(() -> {
             for (AssignedPartition partition : assigned.values()) {
@@ -105,7 +108,10 @@ final class Assignments {
         });
     }
 
-    /** The same for one partition, whose stream goes on. */
+    /**
+     * Suspends one partition while its stream stays open. The partition's position is kept in case it is assigned
+     * again.
+     */
     void suspend(TopicPartition name) {
         lock.change(() -> reading(name).ifPresent(partition -> {
             partition.credit.takeInVain(partition);
@@ -114,7 +120,7 @@ final class Assignments {
         }));
     }
 
-    /** Gives up the partitions that the new stream was not assigned: they belong to others. */
+    /** Declares all suspended partitions lost, because the server did not assign them again, and returns them. */
     List<AssignedPartition> giveUpSuspended() {
         List<AssignedPartition> lost = new ArrayList<>();
         if (lock.get(suspended::isEmpty)) {
@@ -128,13 +134,13 @@ final class Assignments {
         return lost;
     }
 
-    // ---- what the application hears of it
+    // ---- events for the application
 
     AssignmentEvent pollEvent() {
         return lock.get(events::poll);
     }
 
-    /** Notes that the application was told of the assignment, so that messages may follow. */
+    /** Records that the rebalance listener has been notified of the assignment, so message delivery can start. */
     void announce(AssignedPartition partition) {
         lock.change(() -> {
             partition.announced = true;
@@ -142,12 +148,12 @@ final class Assignments {
         });
     }
 
-    /** Sets what runs, outside the lock, whenever there may be something for the application. */
+    /** Sets a callback that runs outside the lock whenever new events or messages may be available. */
     void onChange(Runnable listener) {
         lock.onChange(listener);
     }
 
-    /** Waits until something has happened or messages have come. @return the time that is left */
+    /** Waits until an event or a message is available, or the consumer is closed. Returns the remaining nanoseconds. */
     long awaitChange(long nanos) throws InterruptedException {
         return lock.await(() -> closed != null || !events.isEmpty() || !line.isEmpty(), nanos);
     }
@@ -156,7 +162,11 @@ final class Assignments {
         lock.change(() -> closed = closed == null ? why : closed);
     }
 
-    /** @throws MqException where the consumer is closed, or has failed */
+    /**
+     * Checks that the consumer is still usable.
+     *
+     * @throws MqException if the consumer is closed or has failed
+     */
     void requireOpen() {
         MqException why = lock.get(() -> closed);
         if (why != null) {
@@ -164,17 +174,17 @@ final class Assignments {
         }
     }
 
-    // ---- how far the application is
+    // ---- the application's progress
 
-    /** Notes that everything that was handed out is processed. */
+    /** Marks all messages that were delivered to the application as processed. */
     void settle() {
         lock.run(() -> all().forEach(partition -> partition.processed = partition.position));
     }
 
     /**
-     * Notes that the application is through with messages.
+     * Marks the partition's messages below {@code nextOffset} as processed.
      *
-     * @return whether those that follow are to be handed in as well
+     * @return whether delivery may continue, which is false if the assignment was revoked or replaced
      */
     boolean processed(AssignedPartition partition, long nextOffset) {
         return lock.get(() -> {
@@ -183,12 +193,16 @@ final class Assignments {
         });
     }
 
-    /** Forgets a partition that was released. */
+    /** Removes a partition that the consumer has released. */
     void forget(AssignedPartition partition) {
         lock.run(() -> assigned.remove(partition.partition, partition));
     }
 
-    /** @return whether the stream has to be opened again, to get batches that were dropped */
+    /**
+     * Pauses or resumes a partition.
+     *
+     * @return true if the partition was resumed and its dropped batches must be fetched again
+     */
     boolean setPaused(TopicPartition name, boolean paused) {
         boolean[] hole = new boolean[1];
         lock.change(() -> find(name).ifPresent(partition -> {
@@ -202,10 +216,10 @@ final class Assignments {
     // ---- seeks
 
     /**
-     * Drops what was received before the group was moved.
+     * Moves a partition to the offset of a completed seek, and discards the batches received before the seek.
      *
-     * @param before the assignment at the time of the seek
-     * @return whether the server has yet to continue at the new offset
+     * @param before the assignment at the time when the seek was requested
+     * @return true if the server has not yet started sending from the new offset
      */
     boolean leave(AssignedPartition before, long offset) {
         return lock.get(() -> {
@@ -223,7 +237,7 @@ final class Assignments {
         return lock.get(() -> find(name).map(partition -> partition.soughtAway).orElse(false));
     }
 
-    /** Puts the same assignment, from another offset on, in the place of this one. The caller holds the lock. */
+    /** Replaces the assignment with a copy that starts at {@code offset}. The caller must hold the lock. */
     AssignedPartition move(AssignedPartition partition, long offset) {
         partition.credit.takeInVain(partition);
         AssignedPartition moved = partition.movedTo(offset);
@@ -231,19 +245,19 @@ final class Assignments {
         return moved;
     }
 
-    // ---- which there are
+    // ---- lookups
 
-    /** The partition's assignment on the open stream; or null. The caller holds the lock. */
+    /** Returns the partition's assignment on the open stream, or null. The caller must hold the lock. */
     AssignedPartition assigned(TopicPartition name) {
         return assigned.get(name);
     }
 
-    /** Whether this assignment is still the partition's. The caller holds the lock. */
+    /** Returns whether this assignment has been neither replaced nor removed. The caller must hold the lock. */
     boolean isKnown(AssignedPartition partition) {
         return assigned.get(partition.partition) == partition || suspended.get(partition.partition) == partition;
     }
 
-    /** The partition's assignment, unless it is suspended or revoked. */
+    /** Returns the partition's assignment, unless it is suspended or revoked. */
     Optional<AssignedPartition> reading(TopicPartition name) {
         return lock.get(() -> Optional.ofNullable(assigned.get(name)).filter(partition -> !partition.revoked));
     }

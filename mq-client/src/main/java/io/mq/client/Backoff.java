@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next attempt: twice as long each time up to a limit, and at random between half of that
- * and all of it, so that many clients do not come back in the same moment.
+ * Exponential backoff with jitter. The base delay doubles with each attempt, up to a maximum. The actual delay is a
+ * random value between 50% and 100% of the base delay, so that clients do not all retry at once.
  *
  * <p>Not thread-safe.
  */
@@ -29,7 +29,7 @@ final class Backoff {
         return Duration.ofNanos(nanos / 2 + random.nextLong(nanos / 2 + 1));
     }
 
-    /** The attempt succeeded. */
+    /** Resets the delay after a successful attempt. */
     void reset() {
         nextNanos = firstNanos;
     }

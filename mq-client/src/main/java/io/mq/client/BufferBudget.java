@@ -6,9 +6,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Bounds what a producer holds in memory. Taking is one compare-and-set while there is room.
+ * The memory budget for a producer's unacknowledged messages. While bytes are available, a reservation takes a single
+ * compare-and-set and no lock.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class BufferBudget {
 
@@ -18,8 +19,8 @@ final class BufferBudget {
     private final Condition freed = lock.newCondition();
 
     /**
-     * How many threads wait. A thread counts itself before it looks at the free bytes for the last time, so that it is
-     * woken by whoever gives some back after that.
+     * The number of threads that wait for free bytes. A thread increments this before its last check of the free bytes,
+     * so it cannot miss the wake-up from a concurrent {@link #giveBack}.
      */
     private volatile int waiting;
 
@@ -30,7 +31,9 @@ final class BufferBudget {
         this.left = new AtomicLong(bytesMax);
     }
 
-    /** One message always fits into an empty buffer, however large it is. */
+    /**
+     * Reserves bytes without waiting. Always succeeds if the buffer is empty, so that an oversized message can be sent.
+     */
     boolean tryTake(long bytes) {
         long now = left.get();
         while (now >= bytes || now == bytesMax) {
@@ -43,9 +46,9 @@ final class BufferBudget {
     }
 
     /**
-     * Waits for room.
+     * Reserves bytes, waiting up to {@code atMost} for them to become free.
      *
-     * @return false where there was none in time, or the buffer was closed, which lets all who wait go
+     * @return false if the wait timed out or the budget was closed
      */
     boolean take(long bytes, Duration atMost) throws InterruptedException {
         if (tryTake(bytes)) {

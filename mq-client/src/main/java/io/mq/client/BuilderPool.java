@@ -5,14 +5,14 @@ import io.mq.batch.Compression;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * Builders that have grown to the size of a batch, to be used again: a few, so that a thousand partitions do not keep a
- * batch's memory each.
+ * A small pool of batch builders, so that their grown buffers can be reused. With a builder per partition, a thousand
+ * partitions would each keep a batch's worth of memory.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class BuilderPool {
 
-    /** More partitions than a producer commonly fills at a time. */
+    /** The pool size, which is more than the number of batches that a producer usually fills at the same time. */
     private static final int BUILDERS_MAX = 8;
 
     private final Compression compression;
@@ -27,8 +27,8 @@ final class BuilderPool {
         return builder == null ? new BatchBuilder(compression) : builder;
     }
 
-    /** @param builder without records */
-    @SuppressWarnings("unused") // Where there is no room, it is left to the garbage collector.
+    /** Returns a builder to the pool. The builder must be empty. */
+    @SuppressWarnings("unused") // If the pool is full, the builder is simply discarded.
     void giveBack(BatchBuilder builder) {
         boolean kept = builders.offer(builder);
     }

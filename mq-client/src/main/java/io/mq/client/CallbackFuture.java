@@ -6,20 +6,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future that is completed on a callback thread, and that a callback can wait for without a deadlock.
+ * A future that is completed on a callback thread, and that a callback can wait for without deadlocking.
  *
- * <p>The task that would complete the future may be queued behind the very callback that waits for it. So a callback waits
- * for the client's loop to learn the result instead, and then completes the future itself. Dependent stages do the same.
+ * <p>The task that completes the future may be queued behind the callback that is waiting for it. To avoid that
+ * deadlock, a waiting callback waits only until the event loop has the result, and then completes the future itself.
+ * Dependent stages behave the same way.
  */
 abstract class CallbackFuture<T> extends CompletableFuture<T> {
 
-    /** Completes on the client's loop when {@link #completeIfResolved} is worth calling. */
+    /**
+     * Returns a future that the event loop completes when a result may be available for {@link #completeIfResolved}.
+     */
     abstract CompletableFuture<?> resolved();
 
-    /** Completes the client's future in the calling thread, if the loop has its result. */
+    /** Completes the {@link #root} future in the calling thread, if the event loop already has the result. */
     abstract void completeIfResolved();
 
-    /** The future that the client returned: this one, or the one that this stage depends on. */
+    /**
+     * Returns the future that the client originally returned. For a dependent stage, that is the start of its chain.
+     */
     CallbackFuture<?> root() {
         return this;
     }
@@ -61,7 +66,10 @@ abstract class CallbackFuture<T> extends CompletableFuture<T> {
         return !isDone() && !root().isDone() && Callbacks.isCurrent();
     }
 
-    /** Also ends the wait when the application cancels or completes this future. */
+    /**
+     * Returns a future that completes when the event loop has a result, or when the application completes or cancels
+     * this future.
+     */
     private CompletableFuture<?> progress() {
         return anyOf(this, resolved()).exceptionally(failure -> null);
     }

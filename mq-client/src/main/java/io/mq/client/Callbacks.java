@@ -5,20 +5,23 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Decides where the application's code runs.
+ * Provides the executors that run the application's callbacks and listeners.
  *
- * <p>By default each producer, consumer and worker has its own allowance of threads from a pool that grows on demand, so
- * a callback that blocks delays only its owner. An executor that the application supplies replaces the pool.
+ * <p>By default, they share a thread pool that grows on demand. Each producer, consumer and worker has its own thread
+ * limit, so a blocking callback delays only its owner. If the application supplies an executor, it replaces the pool.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Callbacks {
 
-    /** Partitions of one consumer whose listener runs at the same time. */
+    /** The maximum number of partitions for which one consumer's listener runs concurrently. */
     private static final int LISTENER_THREADS_MAX =
             Math.max(4, Runtime.getRuntime().availableProcessors());
 
-    /** Enough that a few blocked continuations delay no other call, and few enough for a burst of responses. */
+    /**
+     * The maximum number of threads that complete response futures. A few blocking continuations then delay no other
+     * call, and a burst of responses cannot create too many threads.
+     */
     private static final int RESPONSE_THREADS_MAX = 32;
 
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
@@ -29,7 +32,11 @@ final class Callbacks {
     private final Executor executor;
     private final Executor responses;
 
-    /** @param supplied the application's executor, or null */
+    /**
+     * Creates the executors.
+     *
+     * @param supplied the application's executor, or null to use the client's own pool
+     */
     Callbacks(Executor supplied) {
         pool = supplied == null ? DaemonThreads.onDemand("mq-client-callbacks") : null;
         Executor threads = supplied == null ? pool : supplied;
@@ -47,7 +54,7 @@ final class Callbacks {
         }
     }
 
-    /** Whether the calling thread is running a callback or listener. */
+    /** Returns whether the calling thread is running a callback or a listener. */
     static boolean isCurrent() {
         return IS_CALLBACK.get();
     }
@@ -58,13 +65,13 @@ final class Callbacks {
         }
         Executor limited = new LimitedExecutor(executor, threadsMax);
         return task -> limited.execute(() -> {
-            // The previous task on this thread may have left an interrupt behind.
+            // Clear any interrupt flag left by the previous task on this thread.
             Thread.interrupted();
             task.run();
         });
     }
 
-    /** Returns a new executor that runs its tasks one after the other. */
+    /** Returns a new executor that runs its tasks one at a time, in order. */
     Executor serial() {
         return new LimitedExecutor(executor, 1);
     }
@@ -75,8 +82,8 @@ final class Callbacks {
     }
 
     /**
-     * Returns a future for the application that completes like an internal one, but on a callback thread. Its failure is an
-     * {@link MqException}.
+     * Returns a future for the application that mirrors an internal future, but completes on a callback thread. Any
+     * failure is converted to an {@link MqException}.
      */
     <T> CompletableFuture<T> expose(CompletableFuture<T> internal) {
         CallbackFuture<T> exposed = new CallbackFuture<>() {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Channels to servers, one for each address, shared by all who use it. Safe for use by any thread. */
+/** A cache of reference-counted gRPC channels, one per server address. Thread-safe. */
 final class Channels {
 
     private final Function<String, ManagedChannel> connector;
 
-    /** By address. Guarded by {@code this}. */
+    /** The open channels by address. Guarded by {@code this}. */
     private final Map<String, Shared> open = new HashMap<>();
 
     private static final class Shared {
@@ -23,23 +23,32 @@ final class Channels {
         }
     }
 
-    /** @param connector makes a channel to an address */
+    /**
+     * Creates an empty cache.
+     *
+     * @param connector creates a channel to the given address
+     */
     Channels(Function<String, ManagedChannel> connector) {
         this.connector = connector;
     }
 
-    /** @return a channel that may not be connected yet; the caller gives it back */
+    /**
+     * Returns the channel to this address, which may not be connected yet. The caller must release it with
+     * {@link #giveBack}.
+     */
     synchronized ManagedChannel open(String address) {
         Shared shared = open.computeIfAbsent(address, to -> new Shared(connector.apply(to)));
         shared.users++;
         return shared.channel;
     }
 
-    /** Closes the channel when its last user has given it back. Streams on it go on until then. */
+    /**
+     * Releases a reference to the channel, and shuts it down if that was the last one. Open streams can still finish.
+     */
     synchronized void giveBack(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared == null || shared.channel != channel) {
-            // Another user has found it broken.
+            // Another user has already closed the channel as broken.
             return;
         }
         if (--shared.users == 0) {
@@ -48,7 +57,7 @@ final class Channels {
         }
     }
 
-    /** Closes the channel for all of its users, since its server cannot be reached. */
+    /** Closes the channel immediately for all its users, because its server is unreachable. */
     synchronized void broken(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared != null && shared.channel == channel) {

@@ -18,10 +18,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one thread on which a client's connection, its streams and its timers run; epoll where the platform has it. Nothing
- * here may block.
+ * The client's event loop: a single thread that runs all connections, streams and timers. It uses epoll if available.
+ * Tasks on the event loop must not block.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ClientLoop implements Executor {
 
@@ -50,7 +50,10 @@ final class ClientLoop implements Executor {
         return loop.inEventLoop();
     }
 
-    /** Runs it at once where this is the loop's thread, otherwise soon. After the loop has stopped, never. */
+    /**
+     * Runs the task immediately if called on the event loop, and otherwise queues it. A stopped event loop drops the
+     * task.
+     */
     @Override
     public void execute(Runnable task) {
         if (loop.inEventLoop()) {
@@ -60,17 +63,19 @@ final class ClientLoop implements Executor {
         }
     }
 
-    /** Runs it after what runs now. After the loop has stopped, never. */
+    /** Queues the task, even if called on the event loop. A stopped event loop drops the task. */
     void later(Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            // The client is closed, and with it all that the task could be about.
+            // The client is closed, so the task has nothing left to do.
             return;
         }
     }
 
-    /** Something that happens later, unless it is cancelled on the loop before. */
+    /**
+     * A handle to a scheduled task. Cancelling it on the event loop guarantees that the task does not run afterwards.
+     */
     @FunctionalInterface
     interface Timer {
         void cancel();

@@ -6,19 +6,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The commits that wait for the server's answer. Confined to the loop.
- */
+/** The offset commits that are waiting for a response from the server. Confined to the event loop. */
 final class Commits {
 
-    /** A commit without an answer. Its generation changes when the same consumer is assigned the partition again. */
+    /**
+     * A commit that has no response yet. Its generation is updated if the partition is assigned to this consumer again.
+     */
     static final class Pending {
         final TopicPartition partition;
         final long offset;
         final CompletableFuture<Long> outcome;
         long generation;
 
-        /** The stream on which it was sent last, and which may still answer it. */
+        /** The stream on which the commit was last sent. A response can arrive only on that stream. */
         ConsumeCall sentOn;
 
         Pending(TopicPartition partition, long generation, long offset, CompletableFuture<Long> outcome) {
@@ -45,7 +45,7 @@ final class Commits {
                         commit.partition.equals(partition.partition) && commit.generation == partition.generation);
     }
 
-    /** The commit that this answers, which is then no longer pending; or null. */
+    /** Removes and returns the pending commit that matches this response. Returns null if there is none. */
     Pending answered(Committed answer) {
         TopicPartition partition = new TopicPartition(answer.getTopic(), answer.getPartition());
         for (Iterator<Pending> all = pending.iterator(); all.hasNext(); ) {
@@ -60,21 +60,27 @@ final class Commits {
         return null;
     }
 
-    /** Returns the partition's commits of earlier streams, now of this generation, to be sent again on this stream. */
+    /**
+     * Returns the partition's commits that must be resent on {@code stream}, after updating them to the new generation.
+     */
     List<Pending> continued(TopicPartition partition, long generation, ConsumeCall stream) {
         List<Pending> continued = notSentOn(partition, stream);
         continued.forEach(commit -> commit.generation = generation);
         return continued;
     }
 
-    /** Removes the partition's commits that were sent on an earlier stream: this one will not answer them. */
+    /** Removes and returns the partition's commits from earlier streams, which will never get a response. */
     List<Pending> removeLost(TopicPartition partition, ConsumeCall stream) {
         List<Pending> lost = notSentOn(partition, stream);
         pending.removeAll(lost);
         return lost;
     }
 
-    /** @param stream null where none is open */
+    /**
+     * Returns the partition's pending commits that were not sent on {@code stream}.
+     *
+     * @param stream the open stream, or null if there is none
+     */
     List<Pending> notSentOn(TopicPartition partition, ConsumeCall stream) {
         return pending.stream()
                 .filter(commit -> commit.partition.equals(partition) && (stream == null || commit.sentOn != stream))

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends commits on their partitions' open streams, and again on the next one if the answer was lost.
+ * Sends a consumer's offset commits. If a stream is lost before the response arrives, the commit is resent on the next
+ * stream.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class Committer {
 
-    /** Where commits go. */
+    /** Finds the stream on which a partition's commits are sent. */
     interface Streams {
 
-        /** The open stream that takes a partition's commits, or null. */
+        /** Returns the open stream for the partition's commits, or null if there is none. */
         ConsumeCall of(TopicPartition partition);
 
-        /** Whether there is such a stream, or one will come in which the partition has the same generation. */
+        /** Returns whether the partition has an open stream, or will get one under its current generation. */
         boolean takeCommitsOf(TopicPartition partition);
     }
 
@@ -35,7 +36,11 @@ final class Committer {
     private ClientLoop.Timer autoCommit = () -> {};
     private MqException closed;
 
-    /** @param settled runs each time a commit was answered or given up */
+    /**
+     * Creates a committer.
+     *
+     * @param settled runs whenever a commit succeeds, fails or times out
+     */
     Committer(
             ConsumerConfig config,
             Connection connection,
@@ -56,7 +61,11 @@ final class Committer {
                 .ifPresent(interval -> autoCommit = connection.loop().every(interval, this::commitProcessed));
     }
 
-    /** @return the group's committed offset, which may be higher than the given one */
+    /**
+     * Commits an offset for the partition.
+     *
+     * @return the group's committed offset, which may be higher than {@code offset}
+     */
     CompletableFuture<Long> commit(AssignedPartition partition, long offset) {
         CompletableFuture<Long> outcome = new CompletableFuture<>();
         if (closed != null) {
@@ -89,7 +98,7 @@ final class Committer {
         }
     }
 
-    /** Commits what the application has processed since the last commit. */
+    /** Commits the offsets that the application has processed since the last commit. */
     void commitProcessed() {
         assignments.all().forEach(this::commitProcessed);
     }
@@ -97,12 +106,12 @@ final class Committer {
     void commitProcessed(AssignedPartition partition) {
         long due = lock.get(() -> partition.processed > partition.commitAsked ? partition.processed : -1);
         if (due >= 0 && streams.takeCommitsOf(partition.partition)) {
-            // A failure needs nothing here: the next commit covers the same messages.
+            // A failure can be ignored, because the next commit covers the same messages.
             CompletableFuture<Long> unused = commit(partition, due);
         }
     }
 
-    // ---- what the server says
+    // ---- events from the server
 
     void answered(Committed answer) {
         Pending commit = commits.answered(answer);
@@ -117,17 +126,17 @@ final class Committer {
         settled.run();
     }
 
-    /** The partition was assigned again, under a new generation: sends the unanswered commits again. */
+    /** Resends the pending commits after the partition was assigned again under a new generation. */
     void continued(TopicPartition partition, long generation) {
         commits.continued(partition, generation, streams.of(partition)).forEach(this::send);
     }
 
-    /** The partition has a new stream in the same generation: sends the unanswered commits again. */
+    /** Resends the pending commits after the partition got a new stream under the same generation. */
     void sendAgain(TopicPartition partition) {
         commits.notSentOn(partition, streams.of(partition)).forEach(this::send);
     }
 
-    /** The partition was not assigned again: fails the commits that were sent on earlier streams. */
+    /** Fails the commits from earlier streams, because this consumer has lost the partition. */
     void lost(TopicPartition partition) {
         failAll(commits.removeLost(partition, streams.of(partition)), Errors.partitionLost(partition));
         settled.run();
@@ -155,7 +164,7 @@ final class Committer {
         commit.outcome.completeExceptionally(why);
     }
 
-    // ---- what is pending
+    // ---- pending commits
 
     boolean isIdle() {
         return commits.isEmpty();
@@ -165,7 +174,7 @@ final class Committer {
         return commits.hasAnyOf(partition);
     }
 
-    /** Sends nothing more, and fails the commits without an answer. */
+    /** Stops committing, and fails all pending commits. */
     void close(MqException why) {
         closed = why;
         autoCommit.cancel();

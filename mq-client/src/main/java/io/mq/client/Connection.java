@@ -8,13 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client's parts share: where calls go, the loop on which they run, and where the application's code runs.
+ * The resources that a client's producers, consumers and workers share: channels, routing, the event loop and the
+ * callback executors.
  *
- * @param any the channel to whichever server takes the connection
- * @param routes to the shards' leaders
- * @param route where calls go
- * @param watch finds the leader; started by the first stream, since single calls can go by any server
- * @param deadline of a unary call, and of a stream's first answer
+ * @param any the bootstrap channel, connected to whichever configured server is reachable
+ * @param routes the routes to the leaders of all shards
+ * @param route the route that calls made through this connection use
+ * @param watch discovers the leaders. The first stream starts it; unary calls do not need it, because any server
+ *     forwards them.
+ * @param deadline the timeout for a unary call, and for the first response on a stream
  */
 record Connection(
         ManagedChannel any,
@@ -29,19 +31,22 @@ record Connection(
 
     private static final Duration RECONNECT_FIRST = Duration.ofMillis(50);
 
-    /** The longest pause between two attempts to connect. */
+    /** The maximum delay between two connection attempts. */
     private static final Duration RECONNECT_MAX = Duration.ofSeconds(2);
 
     ManagedChannel channel() {
         return route.channel();
     }
 
-    /** The same connection with calls to this shard's leader. To be called on the loop. */
+    /** Returns a copy that routes calls to this shard's leader. Must be called on the event loop. */
     Connection forShard(int shard) {
         return new Connection(any, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
     }
 
-    /** The same connection with calls to whoever serves these consumers. Waits for the loop. */
+    /**
+     * Returns a copy that routes calls to the coordinator of the named group. Blocks until the event loop has looked up
+     * the route.
+     */
     Connection forConsumers(String name) {
         CompletableFuture<Route> found = new CompletableFuture<>();
         loop.execute(() -> found.complete(routes.ofConsumers(name)));
@@ -54,7 +59,7 @@ record Connection(
     }
 
     /**
-     * Lets the channel connect at once. The caller has waited between attempts, so the channel need not do so as well.
+     * Makes the channel connect immediately. The caller has its own backoff, so gRPC's backoff would only add delay.
      */
     void wake() {
         any.resetConnectBackoff();
@@ -64,7 +69,7 @@ record Connection(
         return options.withExecutor(loop);
     }
 
-    /** Options of a call that waits for a connection until its deadline. */
+    /** Returns the options for a unary call, which waits for a connection until its deadline expires. */
     CallOptions unaryOptions() {
         return options.withExecutor(loop)
                 .withWaitForReady()
@@ -79,7 +84,7 @@ record Connection(
         return new Backoff(RECONNECT_FIRST, RECONNECT_MAX, random);
     }
 
-    /** Stops connecting to leaders. To be called on the loop. */
+    /** Stops leader discovery and pending connection attempts to leaders. Must be called on the event loop. */
     void close() {
         watch.close();
         routes.close();

@@ -13,18 +13,21 @@ import io.mq.proto.Position;
 import io.mq.proto.Release;
 import io.mq.proto.Settlements;
 
-/** One open Consume or Join. Confined to the loop. */
+/** A single {@code Consume} or {@code Join} gRPC call. Confined to the event loop. */
 final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStream.Call {
 
-    /** No limit of its own: the consumer's credit bounds how much may come. */
+    /**
+     * The number of responses requested from gRPC. It is unlimited, because the consumer's credit provides flow
+     * control.
+     */
     private static final int EVENTS_MAX = Integer.MAX_VALUE;
 
-    /** The session that the call belongs to; called on the loop. */
+    /** Receives the call's events on the event loop. */
     interface Owner {
 
         void received(ConsumeCall call, Event event);
 
-        /** The call has ended; nothing else is told of it. */
+        /** Called when the call has ended. No further events follow. */
         void ended(ConsumeCall call, MqException why);
     }
 
@@ -36,12 +39,15 @@ final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStr
         this.owner = owner;
     }
 
-    /** Makes a call without starting it. */
+    /** Creates a call without starting it. */
     static ConsumeCall create(Connection connection, MethodDescriptor<ConsumeRequest, Event> method, Owner owner) {
         return new ConsumeCall(connection.channel().newCall(method, connection.streamOptions()), owner);
     }
 
-    /** Starts the call, which the owner must know by then: without a connection it ends before this returns. */
+    /**
+     * Starts the call. The owner must already have stored the call, because without a connection {@link Owner#ended}
+     * runs before this method returns.
+     */
     void start(ConsumeInit init) {
         call.start(this, new Metadata());
         call.request(EVENTS_MAX);

@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A consumer's stream to the leader of one shard: brings the messages of its partitions there, and takes their commits. With another
- * leader it goes on behind what was received, and neither the application nor the group hears of it.
+ * A consumer's stream to the leader of one shard. It receives the messages of the consumer's partitions in that shard,
+ * and carries their commits. After a leader change, it resumes after the last received message, without a rebalance and
+ * without notifying the application.
  *
- * <p>Confined to the loop, but for {@link #credit}.
+ * <p>Confined to the event loop, except for {@link #credit}.
  */
 final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall> {
 
@@ -28,7 +29,10 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
     private final SilenceWatch silence;
     private final Set<TopicPartition> partitions = new HashSet<>();
 
-    /** How many reads of a partition the open call has yet to answer: batches that come before belong to an earlier one. */
+    /**
+     * The number of read requests per partition that the server has not confirmed yet. Until the confirmation arrives,
+     * incoming batches belong to an earlier request and are dropped.
+     */
     private final Map<TopicPartition, Integer> unanswered = new HashMap<>();
 
     ConsumeLane(ConsumeLanes.Parts consumer, Connection connection, ConsumeInit init, TakenCredit credit) {
@@ -48,12 +52,12 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
         return credit;
     }
 
-    /** The call that the leader has taken, or null. */
+    /** Returns the current call if the leader has accepted it, and otherwise null. */
     ConsumeCall openCall() {
         return stream.isOpen() ? stream.present() : null;
     }
 
-    /** Asks for a partition that was assigned. */
+    /** Starts reading a newly assigned partition. */
     void add(TopicPartition name) {
         partitions.add(name);
         if (stream.isOpen()) {
@@ -73,7 +77,7 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
         });
     }
 
-    /** Asks again for what was dropped. */
+    /** Fetches dropped batches again, for all partitions that have any. */
     void fillHoles() {
         if (stream.isOpen()) {
             reading().stream()
@@ -83,14 +87,14 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
         }
     }
 
-    /** Wants no more messages of a partition; its commits are still taken. */
+    /** Asks the leader to stop sending the partition. The leader still accepts commits for it. */
     void stop(AssignedPartition partition) {
         if (stream.isOpen()) {
             stream.present().release(partition);
         }
     }
 
-    /** @return whether it was the last one */
+    /** Removes a partition, and returns whether this stream now has no partitions. */
     boolean remove(TopicPartition name) {
         partitions.remove(name);
         return partitions.isEmpty();

@@ -14,13 +14,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A consumer's lanes: one for each shard in which it has partitions. They go on while the group's home is away.
+ * Manages a consumer's per-shard streams, one for each shard in which the consumer has partitions. The streams keep
+ * running while the group coordinator is unavailable.
  *
- * <p>Confined to the loop, but for {@link #isCreditDue}.
+ * <p>Confined to the event loop, except for {@link #isCreditDue}.
  */
 final class ConsumeLanes {
 
-    /** What lanes work with of their consumer. */
+    /** The components of the consumer that the per-shard streams use. */
     record Parts(ConsumeSession session, ConsumerLock lock, Assignments assignments, ReceiveBuffer buffer) {}
 
     private final ConsumerConfig config;
@@ -30,10 +31,10 @@ final class ConsumeLanes {
     private final Map<Integer, ConsumeLane> byShard = new ConcurrentHashMap<>();
     private final Map<TopicPartition, ConsumeLane> byPartition = new HashMap<>();
 
-    /** Partitions from an earlier home, of which the present one has said nothing. */
+    /** The partitions that an earlier group coordinator assigned and the current coordinator has not confirmed yet. */
     private final Set<TopicPartition> unconfirmed = new HashSet<>();
 
-    /** The latest home's; null before the first, and after all was given up. */
+    /** The group coordinator's latest response to a join. Null before the first join and after {@link #closeAll}. */
     private ConsumeReady membership;
 
     ConsumeLanes(ConsumerConfig config, Connection connection, Parts consumer) {
@@ -43,7 +44,10 @@ final class ConsumeLanes {
         this.assignments = consumer.assignments();
     }
 
-    /** What the next home is to leave with this consumer; empty where it has had no home. */
+    /**
+     * Returns the partitions that this consumer asks to keep when it rejoins the group, or empty if it has not joined
+     * before.
+     */
     Optional<Rejoin> rejoin() {
         List<Position> held = byShard.values().stream()
                 .flatMap(lane -> lane.reading().stream())
@@ -91,7 +95,7 @@ final class ConsumeLanes {
                     .setConsumerId(membership.getConsumerId())
                     .setShard(shard)
                     .build();
-            // Topics may have grown into more shards since the home has counted them.
+            // The topics may have spread to more shards since the group coordinator reported the count.
             int shares = Math.max(membership.getShards(), byShard.size() + 1);
             lane = new ConsumeLane(
                     consumer, connection.forShard(shard), init, new TakenCredit(config, consumer.lock(), shares));
@@ -105,12 +109,12 @@ final class ConsumeLanes {
         return Optional.ofNullable(byPartition.get(name));
     }
 
-    /** Has no more messages sent of a partition. */
+    /** Asks the shard's leader to stop sending messages of this partition. */
     void stop(TopicPartition name) {
         assignments.reading(name).ifPresent(partition -> of(name).ifPresent(lane -> lane.stop(partition)));
     }
 
-    /** The home has had the time to say which partitions stay. */
+    /** Suspends the partitions that the group coordinator has not assigned again by its first heartbeat. */
     void suspendUnconfirmed() {
         for (TopicPartition name : unconfirmed) {
             stop(name);
@@ -120,7 +124,7 @@ final class ConsumeLanes {
         giveCredit();
     }
 
-    /** Forgets a partition unless it was assigned again, and closes a lane that has no other. */
+    /** Removes a partition unless it was assigned again. Closes its shard's stream if that has no other partitions. */
     void forget(TopicPartition name) {
         ConsumeLane lane = assignments.find(name).isEmpty() ? byPartition.remove(name) : null;
         if (lane != null && lane.remove(name)) {

@@ -13,7 +13,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** {@code Consume} as this client calls it: batches come in as the bytes that they are. */
+/**
+ * The gRPC method descriptors for consuming. Their marshaller keeps batches as raw bytes instead of parsing them into
+ * protobuf objects.
+ */
 final class ConsumeMethod {
 
     static final MethodDescriptor<ConsumeRequest, Event> DESCRIPTOR =
@@ -21,7 +24,7 @@ final class ConsumeMethod {
                             MessageQueueServiceGrpc.getConsumeMethod().getRequestMarshaller(), new EventMarshaller())
                     .build();
 
-    /** {@code Join} has the same messages. */
+    /** The descriptor of {@code Join}, which uses the same message types as {@code Consume}. */
     static final MethodDescriptor<ConsumeRequest, Event> JOIN = MessageQueueServiceGrpc.getJoinMethod().toBuilder(
                     DESCRIPTOR.getRequestMarshaller(), DESCRIPTOR.getResponseMarshaller())
             .build();
@@ -29,16 +32,16 @@ final class ConsumeMethod {
     private ConsumeMethod() {}
 
     /**
-     * What the server sends.
+     * One message from the server. Exactly one of the two components is non-null.
      *
-     * @param response all but batches, or null
-     * @param batches or null
+     * @param response the parsed response, if the message contains no batches
+     * @param batches the batches, if the message contains batches
      */
     record Event(ConsumeResponse response, ReceivedBatches batches) {}
 
     private static final class EventMarshaller implements Marshaller<Event> {
 
-        /** The tag of {@code batches}, which is never together with another field. */
+        /** The protobuf tag of the {@code batches} field. A response with this field has no other fields. */
         private static final int BATCHES = 2 << 3 | 2;
 
         @Override
@@ -46,7 +49,7 @@ final class ConsumeMethod {
             throw new UnsupportedOperationException("a client does not send events");
         }
 
-        /** Reads the stream into one array where its length is known, as with gRPC's own. */
+        /** Reads the whole stream. If its length is known, as it is for gRPC's streams, only one array is allocated. */
         private static byte[] read(InputStream stream) throws IOException {
             if (!(stream instanceof KnownLength)) {
                 return stream.readAllBytes();

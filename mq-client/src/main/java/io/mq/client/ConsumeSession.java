@@ -18,16 +18,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consumer's side of the conversation with the server, over one stream after the other. Where a cluster has several
- * leaders, that stream only says which partitions the consumer has, and {@link ConsumeLanes} bring their messages.
+ * The client side of the consume protocol for one consumer, across reconnects. In a cluster with several shards, this
+ * session's stream carries only group membership and assignments, and the messages arrive through {@link ConsumeLanes}.
  *
- * <p>Confined to the loop, but for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
+ * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
 final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
 
     private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
-    /** The home is told so long after lanes have brought messages, for all that they bring meanwhile. */
+    /** How long progress is collected before it is reported to the group coordinator. */
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
 
     private final ConsumerConfig config;
@@ -40,21 +40,24 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private final SilenceWatch silence;
     private final ConsumeLanes lanes;
 
-    /** Partitions whose progress the home has yet to be told. */
+    /** The partitions whose progress has not been reported to the group coordinator yet. */
     private final Set<TopicPartition> untold = new HashSet<>();
 
-    /** Revoked partitions, released to other consumers once their commits are answered. */
+    /** The revoked partitions that will be released as soon as their pending commits have completed. */
     private final Set<AssignedPartition> toRelease = new HashSet<>();
 
-    /** Completes when the last commit is answered; null before {@link #settle}. */
+    /** Completes when the last pending commit has completed during close. Null until {@link #settle} is called. */
     private CompletableFuture<Void> ending;
 
     private Optional<String> consumerId;
 
-    /** Whether the stream began, for all partitions, where the one that is furthest behind was to go on. */
+    /**
+     * Whether this consumer has no group and has reconnected. Its stream then starts every partition at the lowest
+     * position of any partition.
+     */
     private boolean wentOnAlone;
 
-    /** Whether messages come by lanes; once true, it stays so. */
+    /** Whether messages arrive on per-shard streams. Once true, this never becomes false again. */
     private boolean hasLanes;
 
     ConsumeSession(
@@ -75,7 +78,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         this.consumerId = config.consumerId();
     }
 
-    /** @return completes when the first stream is open; fails if none is within the deadline */
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
     CompletableFuture<Void> start() {
         connection.loop().execute(() -> {
             committer.start();
@@ -123,7 +126,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         return hasLanes ? lanes.of(partition).isPresent() : stream.isOpen();
     }
 
-    /** Where to begin. A consumer without a group has to remember by itself how far it was. */
+    /**
+     * Returns the start position for a new stream. A consumer without a group has no committed offsets, so it resumes
+     * from its own positions.
+     */
     private StartPosition startPosition() {
         OptionalLong lowest = config.group().isPresent()
                 ? OptionalLong.empty()
@@ -132,7 +138,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                         .min();
         wentOnAlone = lowest.isPresent();
         if (wentOnAlone && hasLanes) {
-            // Each lane asks for its own offsets: this one is for partitions that were added meanwhile.
+            // Per-shard streams request their own offsets, so this position applies only to newly added partitions.
             return StartFrom.earliest().toProto();
         }
         return lowest.isPresent()
@@ -158,7 +164,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             case REVOKED -> revoked(response.getRevoked());
             case COMMITTED -> committer.answered(response.getCommitted());
             case HEARTBEAT -> heartbeat();
-            // BATCHES never get here, since they are read as bytes; unknown responses are ignored.
+            // BATCHES never reaches this switch, because batches are kept as raw bytes. Unknown responses are ignored.
             case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
@@ -183,13 +189,16 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
-    /** Nobody else has a name that the server gave. */
+    /**
+     * Returns whether a fencing error may have been caused by this consumer's own abandoned call. If the server
+     * generated the consumer id, no other consumer can be the cause.
+     */
     private boolean mayHaveFencedItself(MqException why) {
         return why.reason().equals(Reasons.MEMBER_FENCED)
                 && (config.consumerId().isEmpty() || stream.tryBlameStray());
     }
 
-    /** Opens another stream, which begins at the committed offsets. */
+    /** Replaces the stream with a new one, which starts at the committed offsets. */
     void restart(String why) {
         if (hasLanes) {
             suspend();
@@ -197,7 +206,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         stream.restart(why);
     }
 
-    /** Asks again for batches that were dropped. */
+    /** Fetches dropped batches again. */
     void fillHoles(String why) {
         if (hasLanes) {
             lanes.fillHoles();
@@ -214,7 +223,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
-    /** A Join call carries no messages, and its end would have the home give the partitions to others. */
+    /**
+     * A {@code Join} call is not worth rerouting. It carries no messages, and ending it would make the group
+     * coordinator reassign the partitions.
+     */
     @Override
     public boolean mindsDetours() {
         return !hasLanes;
@@ -226,7 +238,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         assignments.suspend();
     }
 
-    /** A lane has brought messages: the home shows how far each member is. */
+    /**
+     * Schedules a progress report after a per-shard stream has received messages. The group coordinator needs the
+     * reports to show each member's position.
+     */
     void progressed(TopicPartition partition) {
         if (config.group().isPresent() && untold.add(partition) && untold.size() == 1) {
             ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::tellProgress);
@@ -241,7 +256,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         untold.clear();
     }
 
-    // ---- what the server says
+    // ---- events from the server
 
     private void assigned(Assigned assigned) {
         TopicPartition partition = new TopicPartition(assigned.getTopic(), assigned.getPartition());
@@ -263,8 +278,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
         committer.lost(partition);
         if (config.group().isPresent() && !config.start().equals(StartFrom.earliest())) {
-            // A server of version 0.2.0 stores no start by itself: "latest" would mean a later place on the next
-            // stream.
+            // Commit the start offset, because a 0.2.0 server does not store it. Otherwise a reconnect would resolve
+            // "latest" again and skip messages.
             assignments.find(partition).ifPresent(fresh -> {
                 CompletableFuture<Long> unused = committer.commit(fresh, assigned.getOffset());
             });
@@ -289,9 +304,12 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
-    // ---- handing over
+    // ---- releasing partitions
 
-    /** Releases a revoked partition once its commits are answered: the application has finished with it. */
+    /**
+     * Releases a revoked partition that the application has finished with, as soon as its pending commits have
+     * completed.
+     */
     void release(AssignedPartition partition) {
         assignments.forget(partition);
         if (hasLanes || stream.isOpen()) {
@@ -300,7 +318,10 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
-    /** A commit was answered or given up: partitions to release, or the end of the session, may have waited for it. */
+    /**
+     * Called when a commit completes. Releases the partitions that were waiting for their commits, and lets a pending
+     * close proceed.
+     */
     private void settled() {
         for (AssignedPartition partition : List.copyOf(toRelease)) {
             if (!committer.hasPending(partition) && toRelease.remove(partition)) {
@@ -317,17 +338,17 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     // ---- credit
 
-    /**
-     * Gives the server credit for what the application has taken, once that is worth a message. Safe for use by any
-     * thread.
-     */
+    /** Grants the server new credit once the application has consumed more than half of the window. Thread-safe. */
     void renewCredit() {
         if (credit.isDue() || lanes.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
         }
     }
 
-    /** Keeps paused partitions from holding the credit of this one's stream. Safe for use by any thread. */
+    /**
+     * Frees the credit that paused partitions hold on this partition's stream, so that the other partitions do not
+     * stall. Thread-safe.
+     */
     void makeRoomBeside(TopicPartition partition) {
         buffer.makeRoomBeside(partition);
         renewCredit();
@@ -341,9 +362,9 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         }
     }
 
-    // ---- the end
+    // ---- shutdown
 
-    /** @return completes when the server has answered all commits */
+    /** Returns a future that completes when no commits are pending. */
     CompletableFuture<Void> settle() {
         ending = new CompletableFuture<>();
         settled();
@@ -359,7 +380,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         if (ending == null
                 && stream.firstOutcome().isDone()
                 && !stream.firstOutcome().isCompletedExceptionally()) {
-            // A consumer with a listener has no poll that would throw this.
+            // Log the failure, because a consumer with a listener has no poll() that would throw it.
             LOG.log(Level.WARNING, "A consumer of {0} has ended: {1}", config.topics(), why.getMessage());
         }
         committer.close(why);

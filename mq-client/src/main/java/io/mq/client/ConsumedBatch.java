@@ -9,11 +9,13 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A batch as it was stored, from the first message that was not handed out before. Its messages are made when they are
- * asked for; {@link #encoded} gives their bytes without any. What a producer of another make has put between them and is no
- * message is passed over, and counts among {@link #encoded} and {@link #count} all the same.
+ * Consecutive messages from one stored batch, as returned by {@link Consumer#pollBatches}. Message objects are created
+ * only during iteration, and {@link #encoded} gives access to the bytes without creating any.
  *
- * <p>Immutable and safe for use by any thread.
+ * <p>A batch from another client library may contain malformed records. The iterator skips them, but {@link #encoded}
+ * and {@link #count} include them.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class ConsumedBatch implements Iterable<ConsumedMessage> {
 
@@ -33,11 +35,12 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
     }
 
     /**
-     * Checks the batch's checksums and restores its records.
+     * Verifies the batch's checksums and decompresses its records.
      *
-     * @param from the first offset to keep; at most the batch's next one
-     * @throws MqException where the bytes are not what was stored
-     * @throws InvalidBatchException where they are, and hold no records: nobody will ever read them
+     * @param from the first offset to keep, at most the batch's next offset
+     * @throws MqException if a checksum does not match
+     * @throws InvalidBatchException if the checksums match but the records are malformed, so fetching them again cannot
+     *     help
      */
     static ConsumedBatch open(TopicPartition partition, RecordBatch batch, long from) {
         batch.damage().ifPresent(damage -> {
@@ -53,7 +56,7 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
                 records.subList(skipped, records.size()));
     }
 
-    /** The messages from this one on; or, with {@code to}, up to before another. */
+    /** Returns the messages from offset {@code from} (inclusive) to offset {@code to} (exclusive). */
     ConsumedBatch part(long from, long to) {
         return from == offset && to == nextOffset()
                 ? this
@@ -66,12 +69,12 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
         return partition;
     }
 
-    /** Of the first message. */
+    /** Returns the offset of the first message. */
     public long offset() {
         return offset;
     }
 
-    /** After the last message: what to commit when all are processed. */
+    /** Returns the offset after the last message. Commit this offset once the whole batch is processed. */
     public long nextOffset() {
         return offset + records.size();
     }
@@ -80,22 +83,25 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
         return records.size();
     }
 
-    /** Of the whole batch as it is stored. */
+    /** Returns the size of the whole stored batch, even if this object contains only part of it. */
     public int sizeInBytes() {
         return sizeInBytes;
     }
 
-    /** When the broker took the batch. */
+    /** Returns the time at which the broker received the batch. */
     public Instant timestamp() {
         return timestamp;
     }
 
-    /** Each message as the bytes of one {@code mq.Record}, for {@link io.mq.batch.RecordCodec#decode}. */
+    /** Returns each message as an encoded {@code mq.Record}, which {@link io.mq.batch.RecordCodec#decode} can read. */
     public List<ByteBuffer> encoded() {
         return records;
     }
 
-    /** The first message at or behind an offset, or the batch's end. */
+    /**
+     * Returns the offset of the first well-formed record at or after {@code from}, or {@link #nextOffset} if there is
+     * none.
+     */
     private long messageFrom(long from) {
         long at = from;
         while (at < nextOffset() && !RecordCodec.isRecord(records.get((int) (at - offset)))) {

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message as it was received. It is decoded when it is first asked for its content, and keeps the memory of its batch
- * for as long as it is kept.
+ * A message received by a {@link Consumer}. Its content is decoded on first access. A reference to the message keeps
+ * its whole batch in memory, so copy the content if you need it for long.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ConsumedMessage {
 
@@ -21,7 +21,7 @@ public final class ConsumedMessage {
     private final long offset;
     private final ByteBuffer encoded;
 
-    /** Not guarded: two threads that ask at the same time both decode it, to the same result. */
+    /** The decoded record, set lazily. Concurrent threads may both decode it, which is harmless. */
     private volatile Record record;
 
     ConsumedMessage(ConsumedBatch batch, long offset, ByteBuffer encoded) {
@@ -46,37 +46,37 @@ public final class ConsumedMessage {
         return offset;
     }
 
-    /** When the broker took the message. */
+    /** Returns the time at which the broker received the message. */
     public Instant timestamp() {
         return batch.timestamp();
     }
 
-    /** Shared with the batch, and read-only. */
+    /** Returns a read-only view of the payload, without copying it. */
     public ByteBuffer payload() {
         return rawPayload().asReadOnlyBuffer();
     }
 
-    /** A copy. */
+    /** Returns a copy of the payload. */
     public byte[] payloadBytes() {
         return copy(rawPayload());
     }
 
-    /** The payload as text, from UTF-8. */
+    /** Returns the payload decoded as UTF-8. */
     public String payloadText() {
         return StandardCharsets.UTF_8.decode(rawPayload()).toString();
     }
 
-    /** Empty is another key than none. Shared with the batch, and read-only. */
+    /** Returns a read-only view of the key, if the message has one. A zero-length key differs from no key. */
     public Optional<ByteBuffer> key() {
         return record().key().map(ByteBuffer::asReadOnlyBuffer);
     }
 
-    /** In the order in which the producer gave them. */
+    /** Returns the headers, in the order in which the producer added them. */
     public List<Header> headers() {
         return record().headers();
     }
 
-    /** The value of the header of this name. */
+    /** Returns the value of the first header with this name, if there is one. */
     public Optional<String> header(String name) {
         return headers().stream()
                 .filter(header -> header.name().equals(name))
@@ -90,7 +90,7 @@ public final class ConsumedMessage {
         return bytes;
     }
 
-    /** Where nothing but the payload is asked for, nothing else is decoded. */
+    /** Returns the payload, and avoids decoding the key and the headers if possible. */
     private ByteBuffer rawPayload() {
         Record decoded = record;
         return decoded == null

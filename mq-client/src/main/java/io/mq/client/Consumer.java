@@ -20,24 +20,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
- * Reads topics, alone or as a member of a group: by {@link #poll}, by {@link #pollBatches}, or with a listener, of which a
- * consumer uses one.
+ * Reads messages from topics, either as a member of a consumer group or alone. Receive messages by calling
+ * {@link #poll} or {@link #pollBatches}, or by registering a listener with {@link #listen}. A consumer that has a
+ * listener cannot be polled.
  *
- * <p><b>Guarantee.</b> At least once: what is committed was processed, and what was not committed is delivered again, to
- * whoever reads the partition next. Within a partition, messages come in order. After a lost connection this consumer does
- * not hand out again what it has handed out, as long as no other has had the partition meanwhile and nobody has moved the
- * group; otherwise {@link RebalanceListener#lost} says that the partition begins anew with what is committed.
+ * <p><b>Delivery.</b> Delivery is at least once, and in order within a partition. Uncommitted messages are redelivered
+ * to the partition's next owner. After a reconnect, the consumer resumes after the last message that it delivered. If
+ * another consumer owned the partition in the meantime, or a seek moved the group, the consumer calls
+ * {@link RebalanceListener#lost} and delivery restarts at the committed offset.
  *
- * <p><b>Commits.</b> Automatically, at an interval and when a partition is revoked, what is processed is committed: what a
- * poll returned is when the next poll begins, and a listener's message when the listener returns. Closing does not count
- * as a poll: call {@link #commitSync()} before, if all that was returned is processed.
+ * <p><b>Commits.</b> By default, the consumer commits processed messages periodically, when a partition is revoked, and
+ * on close. The messages of a poll count as processed when the next poll begins. A listener's message counts as
+ * processed when the listener returns. Closing does not count as a poll, so call {@link #commitSync()} first to commit
+ * the messages of the last poll.
  *
- * <p><b>Threads.</b> One thread polls; all else is safe for use by any thread. Between polls, the connection is kept up and
- * nothing more is handed out. A consumer that does not poll for long holds up what is revoked from it until the server
- * takes it away.
+ * <p><b>Threads.</b> Only one thread may poll at a time. All other methods are thread-safe. The connection stays alive
+ * between polls. A consumer that stops polling delays the handover of its revoked partitions, until the server times
+ * out and reassigns them.
  *
- * <p><b>Failure.</b> Lost connections are made anew for as long as it takes. What cannot be cured that way, such as another
- * consumer of the same name, ends this one: every method throws why.
+ * <p><b>Failure.</b> The consumer reconnects indefinitely. After a fatal error, for example when another consumer takes
+ * over its id, the consumer stops, and polls, commits and seeks throw an {@link MqException} with the cause.
  */
 public final class Consumer implements AutoCloseable {
 
@@ -79,17 +81,21 @@ public final class Consumer implements AutoCloseable {
         return consumer;
     }
 
-    /** The name by which a server is found: all members of a group have the same. */
+    /**
+     * Returns the name that selects the group coordinator: the group's name, or the first topic if there is no group.
+     */
     private static String home(ConsumerConfig config) {
         return config.group().orElse(config.topics().get(0));
     }
 
     /**
-     * Waits for messages and takes them: at least one unless the time is over, at the most so many as configured.
+     * Returns the next messages, waiting up to {@code atMost} for at least one to arrive. One call returns at most
+     * {@link ConsumerConfig#pollMessagesMax} messages. The call marks the messages of the previous poll as processed.
      *
-     * @return of each partition in order; empty after {@code atMost}
-     * @throws MqException where the consumer is closed or has failed, or where received bytes are damaged; those are
-     *     asked for again
+     * @return the messages, in offset order within each partition; empty if the wait timed out or was interrupted
+     * @throws MqException if the consumer is closed or has failed, or if a received batch is corrupt. A corrupt batch
+     *     is fetched again, so polling can continue.
+     * @throws IllegalStateException if the consumer has a listener, or another thread is polling
      */
     public List<ConsumedMessage> poll(Duration atMost) {
         List<ConsumedMessage> messages = new ArrayList<>();
@@ -100,8 +106,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * As {@link #poll}, but leaves messages in their batches: cheaper where they are small and many, since a message is
-     * only made when it is looked at.
+     * Like {@link #poll}, but returns whole batches. This is cheaper for many small messages, because a message object
+     * is created only when it is accessed.
      */
     public List<ConsumedBatch> pollBatches(Duration atMost) {
         if (pump != null) {
@@ -124,7 +130,7 @@ public final class Consumer implements AutoCloseable {
         while (true) {
             handleEvents();
             takeUpTo(config.pollMessagesMax(), batches);
-            // Also where nothing is handed out: batches that came a second time have used credit, too.
+            // Renew credit even if nothing is returned, because skipped duplicate batches also used credit.
             session.renewCredit();
             if (!batches.isEmpty()) {
                 return batches;
@@ -172,9 +178,10 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Gives all messages to a listener from now on, instead of polls.
+     * Delivers all further messages to the listener. This method returns immediately, and the consumer can no longer be
+     * polled.
      *
-     * @throws IllegalStateException where there is a listener already
+     * @throws IllegalStateException if the consumer already has a listener
      */
     public void listen(MessageListener listener) {
         polling.lock();
@@ -192,9 +199,11 @@ public final class Consumer implements AutoCloseable {
     // ---- commits
 
     /**
-     * Commits all that was handed out: what polls returned, this far, or what a listener has returned from.
+     * Commits all messages that polls have returned so far or, with a listener, all messages that the listener has
+     * finished.
      *
-     * @return fails with an {@link MqException} where something could not be committed
+     * @return a future that fails with an {@link MqException} if any partition could not be committed
+     * @throws IllegalStateException if the consumer has no group
      */
     public CompletableFuture<Void> commitAsync() {
         requireGroup();
@@ -212,10 +221,13 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Commits these offsets, each the NEXT one that the group is to read.
+     * Commits the given offsets. Each is the offset of the <em>next</em> message to read, which is the last processed
+     * offset plus one.
      *
-     * @return fails with an {@link MqException} where one of them could not be committed: {@code PARTITION_LOST} for a
-     *     partition that is not this consumer's, {@code COMMIT_FENCED} for what was delivered before a seek
+     * @return a future that fails with an {@link MqException} if any offset could not be committed. The reason is
+     *     {@code PARTITION_LOST} if this consumer does not own the partition, and {@code COMMIT_FENCED} if the messages
+     *     were delivered before a seek.
+     * @throws IllegalStateException if the consumer has no group
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, Long> offsets) {
         requireGroup();
@@ -239,17 +251,20 @@ public final class Consumer implements AutoCloseable {
         return connection.callbacks().expose(outcome);
     }
 
-    /** {@link #commitAsync()}, and waits for it. */
+    /** Like {@link #commitAsync()}, but waits for the result and throws an {@link MqException} on failure. */
     public void commitSync() {
         Waiting.on(commitAsync(), waitMax(), "commit");
     }
 
-    /** {@link #commitAsync(Map)}, and waits for it. */
+    /** Like {@link #commitAsync(Map)}, but waits for the result and throws an {@link MqException} on failure. */
     public void commitSync(Map<TopicPartition, Long> offsets) {
         Waiting.on(commitAsync(offsets), waitMax(), "commit");
     }
 
-    /** What is under way ends by itself within the deadline. */
+    /**
+     * Returns the timeout for blocking calls. It is only a safety net, because each operation has its own, shorter
+     * deadline.
+     */
     private Duration waitMax() {
         return connection.deadline().multipliedBy(2);
     }
@@ -263,7 +278,10 @@ public final class Consumer implements AutoCloseable {
 
     // ---- partitions
 
-    /** The partitions that this consumer reads, as far as the application has been told. */
+    /**
+     * Returns the partitions that this consumer currently owns. A new partition is included once
+     * {@link RebalanceListener#assigned} has been called for it.
+     */
     public Set<TopicPartition> assignment() {
         return assignments.all().stream()
                 .filter(partition -> lock.get(() -> partition.announced && !partition.revoked))
@@ -271,13 +289,16 @@ public final class Consumer implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Hands out no more of this partition until it is resumed. Does nothing where it is not assigned. */
+    /**
+     * Stops delivering messages from the partition until {@link #resume} is called. Has no effect on a partition that
+     * is not assigned.
+     */
     public void pause(TopicPartition partition) {
         assignments.setPaused(partition, true);
         session.makeRoomBeside(partition);
     }
 
-    /** Goes on where it was paused. */
+    /** Resumes delivery from a paused partition, starting with the first message that was not delivered. */
     public void resume(TopicPartition partition) {
         if (assignments.setPaused(partition, false)) {
             connection.loop().execute(() -> session.fillHoles("what was dropped while paused is to come again"));
@@ -286,11 +307,11 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Moves the group in one partition of this consumer. What was handed out before the returned future has completed may
-     * still be processed, but not committed; what is handed out after is from the new place.
+     * Moves the group's position in one of this consumer's partitions. Messages delivered after the returned future
+     * completes come from the new position. Messages delivered earlier can no longer be committed.
      *
-     * @return the offset at which the group goes on
-     * @throws IllegalStateException without a group
+     * @return the offset from which the group continues
+     * @throws IllegalStateException if the consumer has no group
      */
     public CompletableFuture<Long> seek(TopicPartition partition, StartFrom to) {
         requireGroup();
@@ -321,11 +342,11 @@ public final class Consumer implements AutoCloseable {
         return offset;
     }
 
-    // ---- the end
+    // ---- shutdown
 
     /**
-     * Hands out no more, commits what is processed if that is automatic, and leaves the group, so that others go on at
-     * once. May be called twice.
+     * Stops delivery and leaves the group, so that other members can take over the partitions immediately. If automatic
+     * commits are enabled, the processed messages are committed first. Calling this method again is harmless.
      */
     @Override
     public void close() {

@@ -8,19 +8,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a consumer is to do. Immutable.
+ * The configuration of a {@link Consumer}. Create one with {@link #group(String, String...)} or {@link #alone}.
+ * Immutable.
  *
- * @param topics at least one
- * @param group whose members share the partitions and go on from what the group has committed; empty to read all
- *     partitions alone, with nothing stored
- * @param consumerId this member's name, unique in its group: a second one of the same name ends the first. Empty for one
- *     that the server gives.
- * @param start where to begin in a partition for which the group has committed nothing
- * @param autoCommit how often what is processed is committed; empty to commit only what the application asks for
- * @param creditBytes what the server may send ahead of the application, in bytes
- * @param creditMessages what the server may send ahead of the application, in messages
- * @param pollMessagesMax that one poll returns
- * @param rebalanceListener is told of partitions that come and go
+ * @param topics the topics to read, at least one
+ * @param group the consumer group, whose members share the partitions and resume from the committed offsets; empty to
+ *     read all partitions without committing
+ * @param consumerId this member's id, unique within the group; empty to let the server generate one. A new consumer
+ *     with the same id fences the old one.
+ * @param start where to start in a partition that has no committed offset
+ * @param autoCommit the interval between automatic commits; empty to commit only manually
+ * @param creditBytes how many bytes the server may send ahead of the application
+ * @param creditMessages how many messages the server may send ahead of the application
+ * @param pollMessagesMax the maximum number of messages that one poll returns
+ * @param rebalanceListener is notified when partitions are assigned, revoked or lost
  */
 public record ConsumerConfig(
         List<String> topics,
@@ -49,17 +50,17 @@ public record ConsumerConfig(
         require(group.isPresent() || consumerId.isEmpty(), "a consumerId is of use in a group only");
     }
 
-    /** For a member of a group. */
+    /** Returns a builder for a consumer that reads the topics as a member of a group. */
     public static Builder group(String group, String... topics) {
         return new Builder(Optional.of(group), List.of(topics));
     }
 
-    /** For a consumer that reads all partitions alone and commits nothing. */
+    /** Returns a builder for a consumer without a group, which reads all partitions and commits nothing. */
     public static Builder alone(String... topics) {
         return new Builder(Optional.empty(), List.of(topics));
     }
 
-    /** Not thread-safe. */
+    /** Builds a {@link ConsumerConfig}. Not thread-safe. */
     public static final class Builder {
 
         private final Optional<String> group;
@@ -77,38 +78,41 @@ public record ConsumerConfig(
             this.topics = topics;
         }
 
-        /** Default: one that the server gives. */
+        /** Sets the member id, which must be unique within the group. By default, the server generates one. */
         public Builder consumerId(String id) {
             consumerId = Optional.of(id);
             return this;
         }
 
-        /** Default: with the oldest message that is kept. */
+        /** Sets where to start in a partition that has no committed offset. Default: {@link StartFrom#earliest}. */
         public Builder start(StartFrom from) {
             start = from;
             return this;
         }
 
-        /** Default: every second. */
+        /** Sets the interval between automatic commits. Default: 1 second. */
         public Builder autoCommit(Duration interval) {
             autoCommit = Optional.of(interval);
             return this;
         }
 
-        /** The application commits. */
+        /**
+         * Disables automatic commits. The application must call {@link Consumer#commitSync()} or
+         * {@link Consumer#commitAsync()}.
+         */
         public Builder manualCommit() {
             autoCommit = Optional.empty();
             return this;
         }
 
-        /** Default: 8 MiB and 100,000 messages. */
+        /** Sets how much the server may send ahead of the application. Default: 8 MiB and 100,000 messages. */
         public Builder credit(long bytes, long messages) {
             creditBytes = bytes;
             creditMessages = messages;
             return this;
         }
 
-        /** Default: 10,000. */
+        /** Sets the maximum number of messages that one poll returns. Default: 10,000. */
         public Builder pollMessagesMax(int messages) {
             pollMessagesMax = messages;
             return this;
@@ -119,7 +123,11 @@ public record ConsumerConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException where the values do not fit together */
+        /**
+         * Builds the configuration.
+         *
+         * @throws IllegalArgumentException if a value is out of range or conflicts with another value
+         */
         public ConsumerConfig build() {
             return new ConsumerConfig(
                     topics,

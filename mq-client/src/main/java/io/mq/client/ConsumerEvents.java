@@ -1,8 +1,9 @@
 package io.mq.client;
 
 /**
- * Tells the application of partitions that come and go, and does what follows: messages after an assignment, commit and
- * release after a revocation. Runs on the application's threads.
+ * Calls the {@link RebalanceListener} for each assignment event, and then acts on the event. An assignment starts
+ * message delivery, and a revocation commits and releases the partition. Runs on the polling thread or a callback
+ * thread.
  */
 final class ConsumerEvents {
 

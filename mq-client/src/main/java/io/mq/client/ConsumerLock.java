@@ -6,10 +6,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Guards the state that a consumer's loop and the application's threads share, and wakes one side when the other
- * changes it.
+ * The lock for the consumer state that the event loop and the application's threads share. It also wakes waiting
+ * threads when the state changes.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ConsumerLock {
 
@@ -35,7 +35,7 @@ final class ConsumerLock {
         }
     }
 
-    /** Runs a change under the lock, then wakes threads that wait for one. */
+    /** Runs the action under the lock, wakes all waiting threads, and then runs the change callback. */
     void change(Runnable action) {
         Runnable listener = get(() -> {
             action.run();
@@ -45,12 +45,12 @@ final class ConsumerLock {
         listener.run();
     }
 
-    /** Sets what runs, outside the lock, after every change. */
+    /** Sets a callback that runs outside the lock after every change. */
     void onChange(Runnable listener) {
         run(() -> onChange = listener);
     }
 
-    /** Waits until a change has made something true. @return the time that is left */
+    /** Waits until the condition is true or the timeout expires. Returns the remaining nanoseconds. */
     long await(BooleanSupplier isDue, long nanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {

@@ -7,14 +7,14 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads for the application's code: made when needed, and gone after a while without work. */
+/** Creates pools of daemon threads for application code. Threads start on demand and exit when they are idle. */
 final class DaemonThreads {
 
     private static final int IDLE_SECONDS = 10;
 
     private DaemonThreads() {}
 
-    /** As many threads as there are tasks running; the caller limits those. */
+    /** Creates a pool with no thread limit. The caller must limit the number of concurrent tasks. */
     static ExecutorService onDemand(String name) {
         return new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(name));

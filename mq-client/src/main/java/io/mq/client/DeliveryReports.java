@@ -7,9 +7,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tells the application what became of its messages, one batch after the other, and gives back the room that they took.
+ * Reports the outcome of each published batch to the application's callbacks, and returns the batch's bytes to the
+ * memory budget.
  *
- * <p>Confined to the loop; the application's code runs on its own executor.
+ * <p>Confined to the event loop. The callbacks run one at a time on a callback thread.
  */
 final class DeliveryReports {
 
@@ -22,7 +23,11 @@ final class DeliveryReports {
         this.callbacks = callbacks.serial();
     }
 
-    /** @param durability empty where the server does not say */
+    /**
+     * Reports that the batch was stored.
+     *
+     * @param durability the durability achieved, or empty if the server did not report it
+     */
     void stored(
             PendingBatch batch, int partition, long baseOffset, Optional<Durability> durability, boolean duplicate) {
         report(
@@ -45,12 +50,12 @@ final class DeliveryReports {
         });
     }
 
-    /** Whether the calling thread is running one of these callbacks. Safe for use by any thread. */
+    /** Returns whether the calling thread is running one of the send callbacks. Thread-safe. */
     boolean isCurrent() {
         return reporting == Thread.currentThread();
     }
 
-    /** Completes {@code told} when the application has been told of these batches, and of all before. */
+    /** Completes {@code told} once the callbacks of these batches, and of all batches reported earlier, have run. */
     void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> told) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);
         Runnable one = () -> {
@@ -59,7 +64,7 @@ final class DeliveryReports {
             }
         };
         unresolved.forEach(batch -> batch.onEnd(one));
-        // Runs after the callbacks of the batches that were resolved just before.
+        // The executor is serial, so this runs after the callbacks that are already queued.
         callbacks.execute(one);
     }
 }

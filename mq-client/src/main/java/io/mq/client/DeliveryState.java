@@ -1,23 +1,23 @@
 package io.mq.client;
 
-/** What a message is to a group. */
+/** The state of a message in a consumer group. */
 public enum DeliveryState {
     READY,
-    /** In a log group: sent and not committed. */
+    /** Leased to a worker. In a log group, sent to a consumer but not committed yet. */
     LEASED,
     DELAYED,
-    /** Behind an earlier message of its key. */
+    /** Waiting for an earlier message with the same key. */
     BLOCKED,
     PARKED,
     DEAD,
     DONE,
     FILTERED,
     EXPIRED,
-    /** By a seek, by where the group began, or by hand. */
+    /** Skipped by a seek, by the group's start position, or by {@link QueueAdmin#skip}. */
     SKIPPED,
-    /** Taken by retention before it was delivered. */
+    /** Deleted by retention before it was delivered. */
     REMOVED,
-    /** A state that a later version of the server has. */
+    /** A state from a newer server that this client does not know. */
     UNKNOWN;
 
     private static final DeliveryState[] ALL = values();

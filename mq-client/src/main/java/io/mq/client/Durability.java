@@ -2,13 +2,13 @@ package io.mq.client;
 
 import java.util.Optional;
 
-/** What a stored message survives, in ascending order of strength. */
+/** The failures that a stored message survives. The levels are listed from weakest to strongest. */
 public enum Durability {
-    /** The end of the server's process, by whatever signal. */
+    /** The message survives a crash or kill of the server process. */
     WRITTEN(io.mq.proto.Durability.WRITTEN),
-    /** The loss of power. */
+    /** The message survives a power failure. */
     FSYNCED(io.mq.proto.Durability.FSYNCED),
-    /** The loss of a minority of the cluster's nodes with their disks. */
+    /** The message survives the loss of a minority of the cluster's nodes, including their disks. */
     REPLICATED(io.mq.proto.Durability.REPLICATED);
 
     private final io.mq.proto.Durability proto;
@@ -26,7 +26,7 @@ public enum Durability {
             case WRITTEN -> Optional.of(WRITTEN);
             case FSYNCED -> Optional.of(FSYNCED);
             case REPLICATED -> Optional.of(REPLICATED);
-            // A stronger one that this client does not know is at least as strong as the strongest that it knows.
+            // Levels added by newer servers are stronger, so report the strongest level that this client knows.
             case UNRECOGNIZED -> Optional.of(REPLICATED);
             case DURABILITY_UNSPECIFIED -> Optional.empty();
         };

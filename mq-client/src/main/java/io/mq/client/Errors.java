@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
-/** The one place that turns statuses, and what the client itself finds wrong, into exceptions. */
+/** Creates every {@link MqException}, both from gRPC statuses and for errors that the client detects itself. */
 final class Errors {
 
-    /** What gRPC says where a server closes a connection without a word. */
+    /** The description that gRPC uses when the server closes a connection without sending anything. */
     private static final String CLOSED = "Network closed for unknown reason";
 
-    /** The same where the server had not read all that was sent. */
+    /** The error text when the server closes a connection that still has unread data. */
     private static final String RESET = "Connection reset";
 
     private Errors() {}
 
-    /** How a call ended; the details are in its trailers. */
+    /** Converts the status of a finished call. The reason, metadata and retry delay come from the trailers. */
     static MqException of(Status status, Metadata trailers) {
         String reason = MqException.NONE;
         Map<String, String> metadata = Map.of();
@@ -56,13 +56,17 @@ final class Errors {
                 status.getCause());
     }
 
-    /** Why there is no connection, gRPC says only in the cause. */
+    /**
+     * Builds the error message. For a connection failure it includes the cause, because gRPC reports the details only
+     * there.
+     */
     private static String text(Status status) {
         String description = status.getDescription() == null ? "no more is known" : status.getDescription();
         String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
-        // A call that waited for a connection until its deadline quotes the last failure to connect.
+        // If the deadline expired while the call waited for a connection, the description quotes the last connection
+        // error.
         boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
         boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
         return isClosed ? text + " (a server with TLS does so to a client without)" : text;
@@ -91,7 +95,7 @@ final class Errors {
                 null);
     }
 
-    /** What another attempt, on another connection or a little later, may cure. */
+    /** Returns whether a call that failed with this code may succeed later or on another connection. */
     static boolean isRetryable(Code code) {
         return switch (code) {
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL, UNAVAILABLE -> true;
@@ -123,7 +127,11 @@ final class Errors {
         return own(Code.CANCELLED, MqException.CLIENT_CLOSED, what + " is closed", false, false);
     }
 
-    /** @param last why the last attempt failed, or null */
+    /**
+     * Creates the error for a stream that did not open within the deadline.
+     *
+     * @param last the failure of the last attempt, or null
+     */
     static MqException noServer(Duration deadline, MqException last) {
         String text = "the server does not answer within " + deadline;
         return of(

@@ -5,17 +5,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Why a message was or was not delivered to a group.
+ * Explains why a message was or was not delivered to a group.
  *
- * @param text all of it in words, with what helps
- * @param attempts that have failed
- * @param consumerId of who holds it
- * @param until the end of its lease or delay
- * @param since when it died or was parked
- * @param behindOffset the message of its key that it waits for
- * @param cause why it has failed for good: {@code rejected}, {@code attempts_exhausted} or {@code lease_expired}
- * @param reason what its consumer has said
- * @param deadLetter where it is in {@code <topic>.dlq}
+ * @param state the message's state in the group
+ * @param text a human-readable explanation, with a remedy if there is one
+ * @param attempts the number of failed delivery attempts
+ * @param consumerId the consumer that currently holds the message
+ * @param until the time at which the message's lease or delay ends
+ * @param since the time at which the message was dead-lettered or parked
+ * @param behindOffset the offset of the earlier message with the same key that blocks this message
+ * @param cause why the message failed permanently: {@code rejected}, {@code attempts_exhausted} or
+ *     {@code lease_expired}
+ * @param reason the failure reason that the consumer gave
+ * @param deadLetter the location of the message's dead letter in {@code <topic>.dlq}
  */
 public record Explanation(
         DeliveryState state,

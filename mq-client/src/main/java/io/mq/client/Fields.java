@@ -2,7 +2,7 @@ package io.mq.client;
 
 import java.util.Optional;
 
-/** Reads fields of the server's answers that may be absent. */
+/** Converts optional fields of protobuf responses to {@link Optional} values. */
 final class Fields {
 
     private Fields() {}
@@ -15,7 +15,10 @@ final class Fields {
         return optional(!text.isEmpty(), text);
     }
 
-    /** The constant of the same name; empty where the field is unset, or has a value of a later version. */
+    /**
+     * Returns the constant with the same name as the protobuf value, or empty if the value is unset or unknown to this
+     * client.
+     */
     static <E extends Enum<E>> Optional<E> named(E[] constants, Enum<?> proto) {
         for (E constant : constants) {
             if (constant.name().equals(proto.name())) {

@@ -3,10 +3,10 @@ package io.mq.client;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Whether the first stream of a producer or consumer opens within the deadline, and why not: for the caller who waits
- * for it.
+ * Tracks whether the first stream of a producer, consumer or worker opens within the deadline, and keeps the last
+ * failure for the error message.
  *
- * <p>Confined to the loop, but for {@link #outcome}.
+ * <p>Confined to the event loop, except for {@link #outcome}.
  */
 final class FirstStream {
 
@@ -14,7 +14,7 @@ final class FirstStream {
     private ClientLoop.Timer timeout = () -> {};
     private MqException lastFailure;
 
-    /** Fails with an {@link MqException}. */
+    /** Returns a future that completes when the stream opens, or fails with an {@link MqException}. */
     CompletableFuture<Void> outcome() {
         return outcome;
     }
@@ -32,7 +32,7 @@ final class FirstStream {
         outcome.complete(null);
     }
 
-    /** An attempt failed, and another is to follow. */
+    /** Records the failure of an attempt that will be retried. */
     void failedForNow(MqException why) {
         lastFailure = why;
     }

@@ -12,10 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * An encoded {@code mq.PublishStreamRequest} with a frame: some bytes before the batch, then the batch as it is. What a
- * builder has made goes to the connection's buffers in one copy, and no object of protobuf is made of it.
+ * The serialized form of an {@code mq.PublishStreamRequest} that carries one batch: a short prefix followed by the
+ * batch's bytes. The batch is copied once, into the connection's buffers, and never becomes a protobuf object.
  *
- * <p>Not thread-safe. gRPC reads it once, by {@link #drainTo}.
+ * <p>Not thread-safe. gRPC reads the stream once, through {@link #drainTo}.
  */
 final class FrameStream extends InputStream implements Drainable, KnownLength {
 
@@ -25,7 +25,10 @@ final class FrameStream extends InputStream implements Drainable, KnownLength {
     private static final int PARTITION = 2;
     private static final int DURABILITY = 4;
 
-    /** Tag and length that precede a batch where it is stored; here it is another field of another message. */
+    /**
+     * The size of the tag and length at the start of a stored batch. They are skipped, because the request uses a
+     * different field number.
+     */
     private static final int STORED_FRAME_BYTES = 5;
 
     private static final int HEAD_BYTES_MAX = 64;
@@ -84,7 +87,7 @@ final class FrameStream extends InputStream implements Drainable, KnownLength {
         return drained;
     }
 
-    /** What is left, which is all that KnownLength asks for. */
+    /** Returns the exact number of remaining bytes, as {@link KnownLength} requires. */
     @Override
     public int available() {
         return remaining;

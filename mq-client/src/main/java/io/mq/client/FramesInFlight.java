@@ -4,9 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Frames that the server has not answered, and what they take of its window.
+ * Tracks the publish frames that await a result, and how much of the server's flow control window they use. A frame
+ * carries one batch.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class FramesInFlight {
 
@@ -21,12 +22,12 @@ final class FramesInFlight {
         windowBytes = bytesMax;
     }
 
-    /** Whether the window has room. A single batch always fits, however large it is. */
+    /** Returns whether the batch fits into the window. A batch of any size fits if nothing is in flight. */
     boolean hasRoomFor(PendingBatch batch) {
         return bytes == 0 || bytes + batch.records().sizeInBytes() <= windowBytes;
     }
 
-    /** @return the frame's id, which no other frame of this producer has */
+    /** Registers a batch as in flight, and returns a new, unique frame id. */
     long add(PartitionSender sender, PendingBatch batch) {
         long id = nextId++;
         frames.put(id, new Frame(sender, batch));
@@ -34,7 +35,7 @@ final class FramesInFlight {
         return id;
     }
 
-    /** The frame that is answered, which is then no longer in flight; or null. */
+    /** Removes and returns the frame with this id, or returns null if it is not in flight. */
     Frame remove(long id) {
         Frame frame = frames.remove(id);
         if (frame != null) {

@@ -9,11 +9,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A consumer group as it was when the broker answered.
+ * The state of a consumer group, as returned by {@link Admin#describeGroup}.
  *
- * @param lag uncommitted messages in all partitions
- * @param queues of a queue group: one for each of its topics
- * @param problems what keeps the group from going on, such as its brake, and what helps; for people
+ * @param name the group's name
+ * @param members the connected members
+ * @param partitions the group's progress in each partition
+ * @param lag the number of uncommitted messages in all partitions
+ * @param settings the group's settings
+ * @param queues for a queue group, the statistics for each of its topics
+ * @param problems human-readable descriptions of anything that stalls the group, such as a tripped circuit breaker,
+ *     with remedies
  */
 public record GroupInfo(
         String name,
@@ -24,12 +29,16 @@ public record GroupInfo(
         List<QueueFigures> queues,
         List<String> problems) {
 
-    /** Without settings, queues and problems. */
+    /** Creates a description with no settings, queue statistics or problems. */
     public GroupInfo(String name, List<Member> members, List<Progress> partitions, long lag) {
         this(name, members, partitions, lag, GroupSettings.NONE, List.of(), List.of());
     }
 
-    /** @param client where it is connected from */
+    /**
+     * A member of the group, with its assigned partitions in one topic.
+     *
+     * @param client the address from which the member is connected
+     */
     public record Member(String consumerId, String client, String topic, Instant joinedAt, List<Integer> partitions) {
 
         private static Member of(GroupMember proto) {
@@ -43,10 +52,13 @@ public record GroupInfo(
     }
 
     /**
-     * @param committed the next offset that the group will read; empty where nothing is committed
-     * @param endOffset that the next message gets
-     * @param lag kept messages that the group has not committed
-     * @param consumerId of the member that reads the partition
+     * The group's progress in one partition.
+     *
+     * @param committed the next offset that the group will read; empty if nothing has been committed
+     * @param metadata the text that was stored with the commit
+     * @param endOffset the offset that the next published message will get
+     * @param lag the number of retained messages that the group has not committed
+     * @param consumerId the member that currently reads the partition, if any
      */
     public record Progress(
             TopicPartition partition,

@@ -5,22 +5,26 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Settings of a consumer group; all but mode and filter are for queue groups. A change leaves what is empty as it is, and
- * the server checks the bounds. Immutable.
+ * The settings of a consumer group. Start from {@link #NONE} or {@link #QUEUE}, and call the {@code with} methods, each
+ * of which returns a modified copy. All settings except the ack mode and the filter apply only to queue groups.
+ *
+ * <p>{@link Admin#alterGroup} leaves unset settings unchanged. The server validates the values. Immutable.
  */
 public final class GroupSettings {
 
-    /** Sets nothing. */
+    /** Settings in which nothing is set. */
     public static final GroupSettings NONE = new GroupSettings(io.mq.proto.GroupSettings.getDefaultInstance());
 
-    /** Makes a queue group of a new group, or of a log group without members. There is no way back. */
+    /**
+     * Settings that create a queue group, or convert a log group that has no members. The conversion cannot be undone.
+     */
     public static final GroupSettings QUEUE = NONE.withAckMode(AckMode.QUEUE);
 
-    /** What becomes of a message that has failed for good. */
+    /** What happens to a message after its last delivery attempt has failed. */
     public enum AfterLastAttempt {
-        /** It goes to {@code <topic>.dlq}, and its key goes on. */
+        /** The message is copied to {@code <topic>.dlq}, and later messages with the same key are delivered. */
         DEAD_LETTER,
-        /** It is parked, and later ones of its key wait behind it. */
+        /** The message is parked, and blocks later messages with the same key. */
         PARK_KEY
     }
 
@@ -34,7 +38,7 @@ public final class GroupSettings {
         this(changed.build());
     }
 
-    /** A queue group cannot become a log group. */
+    /** Sets whether the group is a log group or a queue group. A queue group cannot become a log group. */
     public GroupSettings withAckMode(AckMode ackMode) {
         return new GroupSettings(proto.toBuilder().setAckMode(io.mq.proto.AckMode.valueOf(ackMode.name())));
     }
@@ -43,7 +47,7 @@ public final class GroupSettings {
         return Fields.named(AckMode.values(), proto.getAckMode());
     }
 
-    /** A message selector of Jakarta Messaging; the empty text for all messages. */
+    /** Sets the filter, in Jakarta Messaging selector syntax. An empty string selects all messages. */
     public GroupSettings withFilter(String filter) {
         return new GroupSettings(proto.toBuilder().setFilter(filter));
     }
@@ -52,7 +56,7 @@ public final class GroupSettings {
         return Fields.optional(proto.hasFilter(), proto.getFilter());
     }
 
-    /** 100 ms to 12 h. Default: 30 s. */
+    /** Sets the lease duration, from 100 ms to 12 hours. Default: 30 seconds. */
     public GroupSettings withLease(Duration lease) {
         return new GroupSettings(proto.toBuilder().setLease(Times.toProto(lease)));
     }
@@ -61,7 +65,7 @@ public final class GroupSettings {
         return Fields.optional(proto.hasLease(), Times.of(proto.getLease()));
     }
 
-    /** 1 to 10,000. Default: 5. */
+    /** Sets the maximum number of delivery attempts per message, from 1 to 10,000. Default: 5. */
     public GroupSettings withMaxAttempts(int maxAttempts) {
         return new GroupSettings(proto.toBuilder().setMaxAttempts(maxAttempts));
     }
@@ -70,7 +74,10 @@ public final class GroupSettings {
         return proto.hasMaxAttempts() ? OptionalInt.of(proto.getMaxAttempts()) : OptionalInt.empty();
     }
 
-    /** After the first nack without a delay; doubled after each further one. Default: 1 s. */
+    /**
+     * Sets the initial retry delay for a nack that specifies no delay. It doubles with each further nack. Default: 1
+     * second.
+     */
     public GroupSettings withBackoff(Duration backoff) {
         return new GroupSettings(proto.toBuilder().setBackoff(Times.toProto(backoff)));
     }
@@ -79,7 +86,7 @@ public final class GroupSettings {
         return Fields.optional(proto.hasBackoff(), Times.of(proto.getBackoff()));
     }
 
-    /** Default: 5 min. */
+    /** Sets the upper limit for the doubling retry delay. Default: 5 minutes. */
     public GroupSettings withBackoffMax(Duration backoffMax) {
         return new GroupSettings(proto.toBuilder().setBackoffMax(Times.toProto(backoffMax)));
     }
@@ -88,7 +95,7 @@ public final class GroupSettings {
         return Fields.optional(proto.hasBackoffMax(), Times.of(proto.getBackoffMax()));
     }
 
-    /** Default: a dead letter. */
+    /** Sets what happens to a message after its last attempt. Default: {@link AfterLastAttempt#DEAD_LETTER}. */
     public GroupSettings withAfterLastAttempt(AfterLastAttempt afterLastAttempt) {
         return new GroupSettings(proto.toBuilder()
                 .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(afterLastAttempt.name())));
@@ -98,7 +105,10 @@ public final class GroupSettings {
         return Fields.named(AfterLastAttempt.values(), proto.getAfterLastAttempt());
     }
 
-    /** A partition pauses where more of its last 100 keys have failed for good; 100 for never. Default: 80. */
+    /**
+     * Sets the circuit breaker's threshold. A partition pauses when more than this percentage of its last 100 keys have
+     * failed permanently. A value of 100 disables the circuit breaker. Default: 80.
+     */
     public GroupSettings withBrakePercent(int brakePercent) {
         return new GroupSettings(proto.toBuilder().setBrakePercent(brakePercent));
     }
@@ -107,7 +117,10 @@ public final class GroupSettings {
         return proto.hasBrakePercent() ? OptionalInt.of(proto.getBrakePercent()) : OptionalInt.empty();
     }
 
-    /** How many unsettled messages a {@code Subscribe} call holds; a worker has its own. Default: 10. */
+    /**
+     * Sets the maximum number of unsettled messages per gRPC {@code Subscribe} call. A {@link QueueWorker} uses
+     * {@link WorkerConfig#prefetch} instead. Default: 10.
+     */
     public GroupSettings withPrefetch(int prefetch) {
         return new GroupSettings(proto.toBuilder().setPrefetch(prefetch));
     }

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * All that a worker holds, whichever stream has brought it. Each lease leaves by a verdict: the listener's, or a release
- * where it was not begun.
+ * Tracks all leases that a worker holds, including those received on earlier streams. Every lease ends with a
+ * settlement: either the listener's result, or a release if the listener never started on the message.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class HeldLeases implements Settler.Owner {
 
@@ -29,15 +29,19 @@ final class HeldLeases implements Settler.Owner {
     private final SettlementReports reports;
     private final Settler settler;
 
-    /** In the order of arrival. */
+    /** The held leases, in order of arrival. */
     private final Set<Lease> held = new LinkedHashSet<>();
 
     private long arrived;
 
-    /** The number of the first lease of the present stream. */
+    /** The number of the first lease received on the current stream. Lower numbers came from earlier streams. */
     private long firstOfStream;
 
-    /** @param onRetry runs when the settler has something to send again */
+    /**
+     * Creates an empty set of leases.
+     *
+     * @param onRetry runs when failed settlements are ready to be resent
+     */
     HeldLeases(Connection connection, ListenerThreads threads, SettlementReports reports, Runnable onRetry) {
         this.threads = threads;
         this.reports = reports;
@@ -67,7 +71,7 @@ final class HeldLeases implements Settler.Owner {
         firsts.forEach(threads::submit);
     }
 
-    /** Takes over the verdicts that the listener has come to. */
+    /** Queues the settlements of the messages that the listener has finished. */
     void collectVerdicts() {
         for (ListenerThreads.Finished finished : threads.takeFinished()) {
             finished.lease().verdict = finished.verdict();
@@ -83,7 +87,7 @@ final class HeldLeases implements Settler.Owner {
         renewable().filter(lease -> lease.isRenewalDue(now)).forEach(settler::add);
     }
 
-    /** Renews what earlier streams have brought, and returns whether there is any. */
+    /** Queues renewals for the leases received on earlier streams, and returns whether there were any. */
     boolean renewInherited() {
         List<Lease> inherited =
                 renewable().filter(lease -> lease.number < firstOfStream).toList();
@@ -121,7 +125,10 @@ final class HeldLeases implements Settler.Owner {
                 lease.message, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
     }
 
-    /** Drops what is not begun of a key's messages, which would overtake one that comes again. */
+    /**
+     * Releases this message and the later messages with its key, unless they have started. They would otherwise
+     * overtake a message that is redelivered.
+     */
     private void dropFrom(Lease first) {
         for (Lease lease = first; lease != null; lease = lease.successor) {
             drop(lease);
@@ -133,8 +140,9 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * The server has mostly taken the message back by itself. It has not after an ack that counted and was refused when it
-     * was repeated; without the release, that would cost the key's next message a lease and an attempt.
+     * Releases the message if the listener has not started on it. Usually the server has already taken the message
+     * back. The exception is when the previous message's ack succeeded but its retry was refused. Without the release,
+     * this message would then wait for its lease to expire and lose an attempt.
      */
     private void drop(Lease lease) {
         if (lease.tryDrop()) {
@@ -143,7 +151,7 @@ final class HeldLeases implements Settler.Owner {
         }
     }
 
-    /** The stream was lost: nothing more is begun before its lease is renewed. */
+    /** Handles a lost stream. No further message starts until its lease has been renewed. */
     void interrupted() {
         long now = System.nanoTime();
         firstOfStream = arrived;
@@ -151,7 +159,7 @@ final class HeldLeases implements Settler.Owner {
         settler.interrupted();
     }
 
-    /** How many take room of the prefetch. */
+    /** Returns the number of leases that count towards the prefetch limit. */
     long countWithoutVerdictSent() {
         return held.stream().filter(lease -> !lease.verdictSent).count();
     }
@@ -160,7 +168,7 @@ final class HeldLeases implements Settler.Owner {
         return held.isEmpty();
     }
 
-    /** Fails the settlement of all that was begun. */
+    /** Abandons all leases, and reports a settlement failure for each message that the listener has started. */
     void giveUp(MqException why) {
         settler.interrupted();
         dropAllNotBegun();

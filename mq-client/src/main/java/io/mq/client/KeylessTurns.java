@@ -6,15 +6,15 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses the partitions of messages without a key. Partitions take turns, and a turn is the longer the more is
- * unconfirmed: a trickle changes partitions with each message, a burst is still spread, and a flood fills one batch after
- * the other instead of a thousand at once.
+ * Chooses partitions for messages without a key. Partitions take turns, and a turn grows with the amount of
+ * unacknowledged data. At a low rate, the partition changes with every message. A burst is still spread over several
+ * partitions. Under sustained load, the producer fills one batch at a time instead of one small batch per partition.
  *
- * <p>Safe for use by any thread. Threads that meet at the end of a turn may cut the next one short, which does no harm.
+ * <p>Thread-safe. Threads that race at the end of a turn may shorten the next turn, which is harmless.
  */
 final class KeylessTurns {
 
-    /** What is unconfirmed lies in at least so many turns, so that several consumers get some of a burst. */
+    /** Unacknowledged data is spread over at least this many turns, so that a burst reaches several consumers. */
     private static final int TURNS_UNCONFIRMED = 8;
 
     private final LongSupplier unconfirmedBytes;
@@ -23,13 +23,21 @@ final class KeylessTurns {
     private final AtomicInteger turn = new AtomicInteger(-1);
     private final AtomicLong bytesLeftOfTurn = new AtomicLong();
 
-    /** @param batchBytesMax what the messages of a batch may have together */
+    /**
+     * Creates a partitioner for one producer.
+     *
+     * @param batchBytesMax supplies the maximum total size of the messages in a batch
+     */
     KeylessTurns(LongSupplier unconfirmedBytes, IntSupplier batchBytesMax) {
         this.unconfirmedBytes = unconfirmedBytes;
         this.batchBytesMax = batchBytesMax;
     }
 
-    /** @param bytes that the message adds to a batch */
+    /**
+     * Returns the partition for the next message.
+     *
+     * @param bytes the number of bytes that the message adds to a batch
+     */
     int choose(int bytes, int partitions) {
         if (partitions == 1) {
             return 0;

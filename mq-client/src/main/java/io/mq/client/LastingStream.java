@@ -10,44 +10,60 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A producer's or consumer's stream to the server: one call after the other, since each may be lost.
+ * A long-lived stream to the server that reconnects automatically. It consists of a series of gRPC calls: when one call
+ * is lost, the next starts after a backoff.
  *
- * <p>Confined to the loop, but for {@link #firstOutcome}.
+ * <p>Confined to the event loop, except for {@link #firstOutcome}.
  *
- * @param <C> the call
+ * @param <C> the type of the calls
  */
 final class LastingStream<C extends LastingStream.Call> {
 
     private static final Logger LOG = System.getLogger(MqClient.class.getName());
 
-    /** With the backoff, this many failures in a row take longer than a failover. */
+    /**
+     * A warning is logged after this many consecutive failures. With the backoff, they take longer than a normal
+     * failover.
+     */
     private static final int FAILURES_LOGGED_AT = 8;
 
-    /** Longer than an election, for which a node holds a call back. */
+    /**
+     * How long an abandoned call may still reach the leader. This exceeds an election, during which a node delays
+     * forwarded calls.
+     */
     private static final Duration STRAY_LIFE = Duration.ofSeconds(15);
 
-    /** A call as this class needs it. */
+    /** The operations that the stream needs from a gRPC call. */
     interface Call {
 
         void halfClose();
 
-        /** Ends the call. Its owner is told, also where it has made another call since. */
+        /**
+         * Cancels the call. The owner is still notified that the call ended, even if it has started another call by
+         * then.
+         */
         void cancel(String why);
     }
 
-    /** The producer or consumer that the stream belongs to; called on the loop. */
+    /** The session that uses the stream. All methods are called on the event loop. */
     interface Owner<C> {
 
-        /** Makes a call without starting it. */
+        /** Creates a call without starting it. */
         C create();
 
-        /** Starts the call. Where there is no connection, the call ends before this returns. */
+        /** Starts the call. If there is no connection, the call ends before this method returns. */
         void start(C call);
 
-        /** The call was lost with the answers that were still to come. Another call follows. */
+        /**
+         * Called when the current call is lost. Its outstanding responses will never arrive, and a new call will
+         * follow.
+         */
         void interrupted();
 
-        /** Whether a call that a server passes on to the leader is worth ending for one that goes there straight. */
+        /**
+         * Returns whether a call that another node forwards to the leader should be restarted once a direct connection
+         * is available.
+         */
         default boolean mindsDetours() {
             return true;
         }
@@ -62,19 +78,22 @@ final class LastingStream<C extends LastingStream.Call> {
 
     private C call;
 
-    /** The channel of the present call. */
+    /** The channel of the current call. */
     private ManagedChannel channel;
 
     private boolean open;
     private boolean closed;
 
-    /** Calls that have failed since one was open. */
+    /** The number of consecutive failures since a call last opened. */
     private long failures;
 
-    /** When calls were given up before they opened. A node that passes such a call on may deliver it after its successor. */
+    /**
+     * The times at which calls were abandoned before they opened. A forwarding node may still deliver an abandoned
+     * call, even after the call that replaced it.
+     */
     private final Queue<Long> strayNanos = new ArrayDeque<>();
 
-    /** Cancels a call that does not open in time, or starts the next one. */
+    /** The pending timer: either the timeout for opening the current call, or the delay before the next call. */
     private ClientLoop.Timer timer = () -> {};
 
     LastingStream(Connection connection, Owner<C> owner) {
@@ -83,7 +102,10 @@ final class LastingStream<C extends LastingStream.Call> {
         this.reconnect = connection.backoff();
     }
 
-    /** Completes when the first call is open; fails if none is within the deadline. Safe for use by any thread. */
+    /**
+     * Returns a future that completes when the first call opens, and fails if none opens within the deadline.
+     * Thread-safe.
+     */
     CompletableFuture<Void> firstOutcome() {
         return first.outcome();
     }
@@ -110,18 +132,18 @@ final class LastingStream<C extends LastingStream.Call> {
         owner.start(attempt);
     }
 
-    /** The present call; or null. */
+    /** Returns the current call, or null if there is none. */
     C present() {
         return call;
     }
 
-    /** Whether the server has taken the present call. */
+    /** Returns whether the server has accepted the current call. */
     boolean isOpen() {
         return open;
     }
 
     /**
-     * The server has taken the present call.
+     * Records that the server has accepted the current call.
      *
      * @param action runs before {@link #firstOutcome} completes
      */
@@ -136,19 +158,19 @@ final class LastingStream<C extends LastingStream.Call> {
     }
 
     /**
-     * Whether the server has ended the present call, which it had taken, because the caller's sign-in is over. The next call
-     * may sign in anew.
+     * Returns whether the server ended an open call because its credentials are no longer valid. A new call may succeed
+     * with fresh credentials.
      */
     boolean isSignInOver(MqException why) {
         return open && why.code() == Code.UNAUTHENTICATED;
     }
 
-    /** Whether a consumer whose present call has ended so may get on with another. */
+    /** Returns whether a consumer or worker should reconnect after its call ended with this error. */
     boolean isWorthAnotherCall(MqException why) {
         return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isSignInOver(why);
     }
 
-    /** The present call has ended for a reason that may be gone at the next attempt. */
+    /** Schedules a new call after the current call failed with a retryable error. */
     void lost(MqException why) {
         first.failedForNow(why);
         if (++failures == FAILURES_LOGGED_AT) {
@@ -158,7 +180,7 @@ final class LastingStream<C extends LastingStream.Call> {
         callAfter(why.retryAfter().orElseGet(reconnect::next));
     }
 
-    /** Ends the present call, if there is one, and makes another. */
+    /** Cancels the current call and schedules a new one. Does nothing if there is no current call. */
     void restart(String why) {
         if (call == null) {
             return;
@@ -177,7 +199,10 @@ final class LastingStream<C extends LastingStream.Call> {
         }
     }
 
-    /** Whether a call that was given up may just have reached the server; true once for each. */
+    /**
+     * Returns whether a recently abandoned call may have reached the server late. Returns true at most once per
+     * abandoned call.
+     */
     boolean tryBlameStray() {
         forgetOldStrays();
         return strayNanos.poll() != null;
@@ -206,10 +231,11 @@ final class LastingStream<C extends LastingStream.Call> {
     }
 
     /**
-     * Makes no more calls and ends the present one.
+     * Ends the current call and stops reconnecting.
      *
-     * @param why the failure of {@link #firstOutcome}, if that has not completed
-     * @param inOrder whether nothing waits for an answer, so that the call can end without being cancelled
+     * @param why the error with which {@link #firstOutcome} fails, if it has not completed yet
+     * @param inOrder true to half-close the call instead of cancelling it, which requires that no responses are
+     *     outstanding
      */
     void close(MqException why, boolean inOrder) {
         C last = call;

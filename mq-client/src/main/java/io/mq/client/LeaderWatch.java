@@ -13,17 +13,20 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Asks one of the servers which nodes lead, and is told of changes for as long as the client lasts. If that server
- * falls silent, the client asks the next one in its list.
+ * Discovers the shard leaders and follows leader changes, through a {@code WatchLeader} stream to one server. If that
+ * server stops responding, the watch moves to the next configured server.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class LeaderWatch {
 
-    /** A server has fallen silent after this many times the interval that it promised. */
+    /** A server counts as unresponsive after this many of its announced update intervals pass without a message. */
     private static final int SILENCE_FACTOR = 3;
 
-    /** Answers of servers that do not say who leads. They pass calls on all the same. */
+    /**
+     * The status codes with which a server declines to report the leaders. The watch does not retry, because the server
+     * still forwards calls.
+     */
     private static final Set<Code> NOT_TOLD = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
     private final ManagedChannel any;
@@ -33,13 +36,16 @@ final class LeaderWatch {
     private final AddressOrder order;
     private final Routes routes;
 
-    /** The open call; null where there is none. */
+    /** The current call, or null if there is none. */
     private Watching present;
 
     private ClientLoop.Timer timer = () -> {};
     private boolean hasStarted;
 
-    /** Whether the server has refused the caller, and nobody asks it any more. */
+    /**
+     * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #signedIn} is
+     * called.
+     */
     private boolean isRefused;
 
     private boolean isClosed;
@@ -59,7 +65,7 @@ final class LeaderWatch {
         this.routes = routes;
     }
 
-    /** May be called again. */
+    /** Starts the watch, unless it has already been started. */
     void start() {
         if (!hasStarted) {
             hasStarted = true;
@@ -67,7 +73,10 @@ final class LeaderWatch {
         }
     }
 
-    /** The server has let in another call: its caller may have signed in anew since this one was refused. */
+    /**
+     * Called when the server has accepted another stream. Restarts a rejected watch, because the credentials may be
+     * valid now.
+     */
     void signedIn() {
         if (isRefused) {
             isRefused = false;

@@ -5,15 +5,19 @@ import io.mq.proto.Settlement.Action;
 import java.time.Duration;
 
 /**
- * A message that a worker holds, from its arrival until its settlement is answered.
+ * The state of a message that a worker holds, from its arrival until the server responds to its settlement.
  *
- * <p>The synchronized methods decide between the loop and the listener's threads; all else is confined to the loop.
+ * <p>The synchronized methods coordinate the event loop and the listener threads. Everything else is confined to the
+ * event loop.
  */
 final class Lease {
 
     private enum Phase {
         WAITING,
-        /** Its turn has come, but the lease may be over: a renewal has to tell. */
+        /**
+         * A listener thread was ready to start the message, but the lease may have expired. The message waits for a
+         * successful renewal.
+         */
         IN_DOUBT,
         BEGUN,
         DROPPED
@@ -21,25 +25,29 @@ final class Lease {
 
     final LeasedMessage message;
 
-    /** Counts the worker's leases in the order of their arrival. */
+    /** The sequence number of this lease within the worker, in order of arrival. */
     final long number;
 
-    /** The next message of its key that came with it, or null. Set before a listener's thread sees the lease. */
+    /**
+     * The next message with the same key in the same response, or null. Set before any listener thread sees this lease.
+     */
     Lease successor;
 
-    /** What is to become of the message, without the token; null while that is open. */
+    /** The settlement to send, without the lease token. Null until the message is finished or dropped. */
     Settlement verdict;
 
-    /** Whether the verdict was ever sent, which has made room for another message. */
+    /**
+     * Whether the settlement has been sent at least once. The lease then no longer counts towards the prefetch limit.
+     */
     boolean verdictSent;
 
-    /** Whether the verdict may have counted without an answer that says so. */
+    /** Whether the server may have applied the settlement although no response confirmed it. */
     boolean outcomeUnknown;
 
     private final Duration length;
     private Phase phase = Phase.WAITING;
 
-    /** The {@link System#nanoTime} until which no other worker gets the message. */
+    /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
     Lease(LeasedMessage message, long number, Duration length, long nowNanos) {
@@ -49,7 +57,7 @@ final class Lease {
         this.endNanos = nowNanos + length.toNanos();
     }
 
-    /** What the server is to be told now: the verdict, or else a renewal. */
+    /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
     Settlement toSettlement() {
         Settlement.Builder settlement = verdict == null
                 ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
@@ -65,7 +73,7 @@ final class Lease {
         return phase == Phase.BEGUN;
     }
 
-    /** Keeps the message from the listener; false where it was begun or dropped before. */
+    /** Prevents the listener from starting the message. Returns false if the message was already started or dropped. */
     synchronized boolean tryDrop() {
         if (phase == Phase.BEGUN || phase == Phase.DROPPED) {
             return false;
@@ -78,17 +86,20 @@ final class Lease {
         return phase == Phase.BEGUN;
     }
 
-    /** After a third of the lease, which leaves time for a renewal to fail and be repeated. */
+    /** Returns true once a third of the lease has elapsed, which leaves time to retry a failed renewal. */
     synchronized boolean isRenewalDue(long nowNanos) {
         return endNanos - nowNanos < length.toNanos() / 3 * 2;
     }
 
-    /** The stream was lost, and the server cuts the leases of such a one short. */
+    /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
     synchronized void doubt(long nowNanos) {
         endNanos = nowNanos;
     }
 
-    /** Returns whether the message has missed its turn, and needs another. */
+    /**
+     * Extends the lease after a successful renewal. Returns true if the message was waiting for the renewal and must be
+     * submitted to the listener again.
+     */
     synchronized boolean renewed(long askedNanos) {
         endNanos = askedNanos + length.toNanos();
         if (phase != Phase.IN_DOUBT) {

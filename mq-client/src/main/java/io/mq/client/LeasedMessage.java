@@ -2,7 +2,7 @@ package io.mq.client;
 
 import java.time.Instant;
 
-/** One delivery of a message to a {@link QueueWorker}. Safe for use by any thread. */
+/** A message that is leased to a {@link QueueWorker} for one delivery attempt. Thread-safe. */
 public final class LeasedMessage extends MessageContent {
 
     private final io.mq.proto.Message proto;
@@ -29,17 +29,20 @@ public final class LeasedMessage extends MessageContent {
         return new MessagePlace(partition(), offset());
     }
 
-    /** When the message joined its topic. */
+    /** Returns the time at which the message was appended to its topic. */
     public Instant timestamp() {
         return Times.of(proto.getTimestamp());
     }
 
-    /** From 1 on. A delivery that was released does not count. */
+    /** Returns the number of this delivery attempt, starting at 1. Deliveries that were released are not counted. */
     public int attempt() {
         return proto.getDeliveryAttempt();
     }
 
-    /** Whether the server has refused to renew the lease. Long work may stop then: it cannot be acknowledged. */
+    /**
+     * Returns whether the worker has lost the lease, for example because the server refused to renew it. A long-running
+     * listener can check this and stop early, because the message can no longer be acknowledged.
+     */
     public boolean isLeaseLost() {
         return leaseLost;
     }

@@ -5,9 +5,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Starts tasks in the order in which they come, on a limited number of another executor's threads.
+ * An executor that starts tasks in submission order, and uses at most a fixed number of another executor's threads.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LimitedExecutor implements Executor {
 
@@ -40,7 +40,7 @@ final class LimitedExecutor implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                // The tasks behind it must still run.
+                // Report the failure and continue, so that the remaining tasks still run.
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }

@@ -7,19 +7,19 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Hands messages to a listener: of each partition one after the other, of several at the same time as far as there are
- * threads.
+ * Delivers a consumer's messages to its {@link MessageListener}. Each partition's messages are delivered one at a time,
+ * and different partitions run concurrently up to the thread limit.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ListenerPump {
 
     private static final Logger LOG = System.getLogger(ListenerPump.class.getName());
 
-    /** After this many messages of a partition, the thread turns to the next one. */
+    /** The maximum number of messages delivered from one partition before the thread moves on to another partition. */
     private static final int MESSAGES_AT_A_TIME = 500;
 
-    /** A slow listener yields its thread after this time, so that other partitions do not wait for all of those messages. */
+    /** A partition yields its thread after this time, so that a slow listener does not starve other partitions. */
     private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);
@@ -60,7 +60,7 @@ final class ListenerPump {
         changed();
     }
 
-    /** Hands out no more messages. A listener that is at work finishes its message. */
+    /** Stops delivering messages. A listener that is running finishes its current message. */
     void stop() {
         stopped = true;
     }
@@ -91,7 +91,9 @@ final class ListenerPump {
         return new Backoff(RETRY_FIRST, RETRY_MAX, connection.random());
     }
 
-    /** Tells an event about a partition after the messages that the listener is at work with. */
+    /**
+     * Dispatches a rebalance event. A revocation or loss is deferred while the listener is running for that partition.
+     */
     private void take(AssignmentEvent event) {
         boolean isBusy = event.change() != Change.ASSIGNED && turns.defer(event);
         if (!isBusy) {
@@ -115,7 +117,9 @@ final class ListenerPump {
         handIn(partition, batch, backoff);
     }
 
-    /** The partition may have been revoked, lost or sought since its batch was interrupted. */
+    /**
+     * Continues a partly delivered batch, unless the partition was revoked, lost or moved by a seek in the meantime.
+     */
     private void resume(AssignedPartition partition, ConsumedBatch rest, Backoff backoff) {
         if (!assignments.processed(partition, rest.offset()) || stopped) {
             run(partition, backoff);
@@ -148,7 +152,7 @@ final class ListenerPump {
                 return;
             }
         }
-        // What comes last may have been passed over.
+        // The iterator may have skipped malformed records at the end of the batch, so mark those as processed too.
         assignments.processed(partition, batch.nextOffset());
         executor.execute(() -> run(partition, backoff));
     }

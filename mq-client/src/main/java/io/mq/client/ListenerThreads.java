@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Runs a worker's listener: messages of one key one after the other, all others side by side.
+ * Runs a worker's {@link QueueListener} on a thread pool. Messages with the same key run sequentially, and all others
+ * run concurrently.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ListenerThreads {
 
@@ -19,7 +20,7 @@ final class ListenerThreads {
     private static final Settlement ACK =
             Settlement.newBuilder().setAction(Action.ACK).build();
 
-    /** How the listener has returned from a message. */
+    /** A message that the listener has finished, with the resulting settlement. */
     record Finished(Lease lease, Settlement verdict) {}
 
     private final QueueListener listener;
@@ -27,19 +28,29 @@ final class ListenerThreads {
     private final Runnable onFinished;
     private final ThreadLocal<Boolean> isListening = ThreadLocal.withInitial(() -> false);
 
-    /** Guarded by this; no longer than the prefetch. */
+    /**
+     * The results that the event loop has not collected yet. Guarded by {@code this}, and bounded by the prefetch
+     * limit.
+     */
     private List<Finished> finished = new ArrayList<>();
 
     private volatile boolean stopped;
 
-    /** @param onFinished runs when {@link #takeFinished} has something again */
+    /**
+     * Creates the thread pool.
+     *
+     * @param onFinished runs when a result becomes available to {@link #takeFinished} and none was waiting before
+     */
     ListenerThreads(QueueListener listener, int concurrency, Runnable onFinished) {
         this.listener = listener;
         this.threads = DaemonThreads.upTo(concurrency, "mq-client-worker");
         this.onFinished = onFinished;
     }
 
-    /** Has the listener work on a message, and on its successors for as long as it acknowledges. */
+    /**
+     * Runs the listener on a message, and then on the following messages with the same key until one is not
+     * acknowledged.
+     */
     void submit(Lease first) {
         threads.execute(() -> run(first));
     }
@@ -52,7 +63,7 @@ final class ListenerThreads {
             if (addFinished(new Finished(lease, verdict))) {
                 onFinished.run();
             }
-            // An interrupt that the listener has left behind is not meant for the key's next message.
+            // Clear any interrupt flag that the listener left set, so that it does not affect the next message.
             Thread.interrupted();
             lease = verdict.getAction() == Action.ACK ? lease.successor : null;
         }
@@ -65,13 +76,13 @@ final class ListenerThreads {
         } catch (SettleException e) {
             return e.verdict();
         } catch (Throwable e) {
-            // An Error counts, too: a message without a verdict would be renewed for ever.
+            // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
             LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, e);
             return SettleException.nack(e.toString()).verdict();
         }
     }
 
-    /** Returns whether it is the only one. */
+    /** Adds a result, and returns whether the list was empty before. */
     private synchronized boolean addFinished(Finished one) {
         finished.add(one);
         return finished.size() == 1;
@@ -87,12 +98,12 @@ final class ListenerThreads {
         return isListening.get();
     }
 
-    /** Begins no more messages. */
+    /** Stops starting new messages. Running listeners continue. */
     void stop() {
         stopped = true;
     }
 
-    /** Interrupts listeners that are still at work. */
+    /** Stops the threads, and interrupts listeners that are still running. */
     void close() {
         stop();
         threads.shutdownNow();

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The partitions that a listener is at work with. Each is there once at most, so that its messages, and then events
- * about it, come one after the other.
+ * Tracks the partitions for which a consumer's listener is running. At most one thread works on a partition, so the
+ * partition's messages and rebalance events are delivered sequentially.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ListenerTurns {
 
@@ -19,7 +19,7 @@ final class ListenerTurns {
 
     private final Map<TopicPartition, AssignedPartition> running = new HashMap<>();
 
-    /** Events to tell when a listener has returned. */
+    /** The rebalance events that wait for their partition's listener to return. */
     private final List<AssignmentEvent> deferred = new ArrayList<>();
 
     ListenerTurns(ConsumerLock lock, Assignments assignments, ReadyLine line) {
@@ -28,7 +28,7 @@ final class ListenerTurns {
         this.line = line;
     }
 
-    /** Takes a partition that has messages and no listener at work; or null. */
+    /** Claims and returns a partition that has messages and no running listener, or returns null if there is none. */
     AssignedPartition begin() {
         return lock.get(() -> {
             AssignedPartition next = line.poll();
@@ -40,18 +40,18 @@ final class ListenerTurns {
     }
 
     /**
-     * Keeps an event back until the listener at work has returned.
+     * Defers a rebalance event until the listener running for its partition has returned.
      *
-     * @return false where none is
+     * @return false if no listener is running for the partition, in which case the event is not deferred
      */
     boolean defer(AssignmentEvent event) {
         return lock.get(() -> running.get(event.partition().partition) == event.partition() && deferred.add(event));
     }
 
     /**
-     * No listener is at work any more.
+     * Records that the listener has finished with the partition.
      *
-     * @return what was kept back for that
+     * @return the rebalance events that were deferred for the partition
      */
     List<AssignmentEvent> end(AssignedPartition partition) {
         return lock.get(() -> {

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A message to publish. The topic is the producer's.
+ * A message to publish with a {@link Producer}, which determines the topic.
  *
- * <p>Immutable, and may be sent any number of times. The byte arrays and buffers that it is made of are not copied before
- * {@link Producer#send}: leave them alone until that has returned, after which they are free.
+ * <p>A message is immutable and can be sent any number of times; the {@code with} methods return modified copies. The
+ * payload and key are not copied until {@link Producer#send} is called. Do not modify their arrays or buffers until
+ * {@code send} has returned.
  */
 public final class Message {
 
@@ -29,33 +30,39 @@ public final class Message {
         this.partition = partition;
     }
 
-    /** A message without a key: partitions take turns. */
+    /** Creates a message with this payload and no key. Messages without a key are spread over all partitions. */
     public static Message of(byte[] payload) {
         return of(ByteBuffer.wrap(payload));
     }
 
-    /** A message whose payload is text, in UTF-8. */
+    /** Creates a message with no key, whose payload is this text encoded as UTF-8. */
     public static Message of(String payload) {
         return of(payload.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A message without a key, its payload from the buffer's position to its limit. */
+    /** Creates a message with no key, whose payload is the bytes between the buffer's position and limit. */
     public static Message of(ByteBuffer payload) {
         return new Message(new Record(Optional.empty(), payload, List.of()), ANY_PARTITION);
     }
 
-    /** Equal keys go to the same partition and stay in order. Empty is another key than none. */
+    /**
+     * Returns a copy with this key. Messages with equal keys go to the same partition and stay in order. An empty key
+     * differs from no key.
+     */
     public Message withKey(byte[] key) {
         return new Message(
                 new Record(Optional.of(ByteBuffer.wrap(key)), record.payload(), record.headers()), partition);
     }
 
-    /** A key that is text, in UTF-8. */
+    /** Returns a copy whose key is this text encoded as UTF-8. */
     public Message withKey(String key) {
         return withKey(key.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Adds a header. The server takes each name once. */
+    /**
+     * Returns a copy with an additional header. Use each name only once, because readers that treat headers as a map
+     * see only one value per name.
+     */
     public Message withHeader(String name, String value) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(value, "value");
@@ -65,9 +72,10 @@ public final class Message {
     }
 
     /**
-     * Has it delivered only for so long after it has joined the topic. Sets the header {@code mq.ttl}.
+     * Returns a copy with a time to live, stored in the header {@code mq.ttl}. The time starts when the message is
+     * appended to the topic. An expired message is not delivered.
      *
-     * @throws IllegalArgumentException for less than a millisecond
+     * @throws IllegalArgumentException if {@code ttl} is less than one millisecond
      */
     public Message withTtl(Duration ttl) {
         Arguments.require(ttl.toMillis() > 0, "ttl is " + ttl + ", expected 1 ms or more");
@@ -76,10 +84,10 @@ public final class Message {
     }
 
     /**
-     * Sends it to this partition, whatever its key.
+     * Returns a copy that is sent to this partition, regardless of its key. {@link Producer#send} checks that the
+     * partition exists.
      *
-     * @throws IllegalArgumentException for a negative number; whether the topic has the partition turns out when it is
-     *     sent
+     * @throws IllegalArgumentException if the number is negative
      */
     public Message toPartition(int number) {
         if (number < 0) {

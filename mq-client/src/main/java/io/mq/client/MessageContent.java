@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 
-/** Payload, key and headers of a message in a queue group. Immutable. */
+/** The payload, key and headers of a message in a queue group. Immutable. */
 public sealed class MessageContent permits LeasedMessage {
 
     private final ByteString payload;
@@ -24,22 +24,22 @@ public sealed class MessageContent permits LeasedMessage {
         this.headers = proto.getHeadersMap();
     }
 
-    /** Read-only. */
+    /** Returns a read-only view of the payload. */
     public ByteBuffer payload() {
         return payload.asReadOnlyByteBuffer();
     }
 
-    /** A copy. */
+    /** Returns a copy of the payload. */
     public byte[] payloadBytes() {
         return payload.toByteArray();
     }
 
-    /** The payload as text, from UTF-8. */
+    /** Returns the payload decoded as UTF-8. */
     public String payloadText() {
         return payload.toStringUtf8();
     }
 
-    /** Empty is another key than none. Read-only. */
+    /** Returns a read-only view of the key, if the message has one. A zero-length key differs from no key. */
     public Optional<ByteBuffer> key() {
         return key.map(ByteString::asReadOnlyByteBuffer);
     }
@@ -48,7 +48,7 @@ public sealed class MessageContent permits LeasedMessage {
         return headers;
     }
 
-    /** The value of the header of this name. */
+    /** Returns the value of the header with this name, if there is one. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
     }

@@ -1,12 +1,15 @@
 package io.mq.client;
 
-/** Takes messages, one at a time of each partition, on the client's callback executor; it may block. */
+/**
+ * Receives the messages of a {@link Consumer}. The listener runs on callback threads and may block. It gets each
+ * partition's messages one at a time, but may be called concurrently for different partitions.
+ */
 @FunctionalInterface
 public interface MessageListener {
 
     /**
-     * The message is processed when this returns. Where it throws, the same message is handed in again after a while, and
-     * its partition waits meanwhile.
+     * Processes one message, which counts as processed when this method returns. If the method throws, it is called
+     * again with the same message after a backoff, and the partition's later messages wait.
      */
     void onMessage(ConsumedMessage message) throws Exception;
 }

@@ -1,6 +1,6 @@
 package io.mq.client;
 
-/** Where a message is in its topic. */
+/** The partition and offset that identify a message within its topic. */
 public record MessagePlace(int partition, long offset) {
 
     static MessagePlace of(io.mq.proto.MessagePlace proto) {

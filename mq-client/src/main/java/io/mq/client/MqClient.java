@@ -22,25 +22,38 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A connection to mq, and what works over it: producers, consumers, administration. Make one and keep it; it connects when
- * it is first used and again whenever the connection is lost.
+ * The entry point of the Java client. It owns the connections to mq, and creates producers, consumers, workers and the
+ * admin client. Create one instance and reuse it. It connects on first use and reconnects automatically.
  *
- * <p><b>Threads.</b> Safe for use by any thread. One loop serves the connection and all timers. Callbacks and listeners run
- * on other threads, which exist only while they have work. A callback or listener may block, and delays only the producer,
- * consumer or worker that it belongs to.
+ * <pre>{@code
+ * try (MqClient client = MqClient.forAddress("localhost", 50051).build();
+ *         Producer orders = client.producer("orders")) {
+ *     orders.send(Message.of("order 1").withKey("customer-7")).join();
+ * }
+ * }</pre>
+ *
+ * <p><b>Threads.</b> Thread-safe. One event loop thread handles all network I/O and timers. Callbacks and listeners run
+ * on other threads, which are created on demand. They may block, and then delay only their own producer, consumer or
+ * worker. All of the client's threads are daemon threads.
  */
 public final class MqClient implements AutoCloseable {
 
-    /** A server that is silent for longer is passed over, so that others have their turn within the default deadline. */
+    /**
+     * The time after which the client tries the next server. It is short enough to try several servers within the
+     * default deadline.
+     */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How much goes to the socket in one system call. With Netty's 64 KiB, publishing costs a third more processor time. */
+    /**
+     * Limits how much data is written to the socket per system call. With Netty's default of 64 KiB, publishing uses a
+     * third more CPU.
+     */
     private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-    /** How often changed certificates are looked for. */
+    /** How often the TLS files are reloaded. */
     private static final Duration CERTIFICATES_INTERVAL = Duration.ofMinutes(1);
 
-    /** How long the connection may take to end in order. */
+    /** How long to wait for a channel to shut down gracefully. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final ManagedChannel channel;
@@ -48,16 +61,16 @@ public final class MqClient implements AutoCloseable {
     private final ClientLoop loop;
     private final Connection connection;
 
-    /** What is to be closed before the connection, in any order. */
+    /** The open producers and consumers, which must be closed before the connection. */
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
-    /** Closed first, since the listeners that are finishing may still publish. */
+    /** The running workers. They are closed first, because their listeners may still publish while they finish. */
     private final Set<QueueWorker> workers = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
     private MqClient(Builder builder) {
-        // First, since bad files end this here.
+        // Read the TLS files first, so that an invalid file fails before any thread is started.
         Optional<TlsFiles> tls = builder.tlsFiles();
         ChannelCredentials security = tls.map(TlsFiles::credentials).orElse(builder.channelCredentials);
         loop = ClientLoop.start();
@@ -104,9 +117,9 @@ public final class MqClient implements AutoCloseable {
     }
 
     /**
-     * A client of the servers at these addresses, each {@code host:port}, tried in this order.
+     * Returns a builder for a client that tries these servers in order. Each address has the form {@code host:port}.
      *
-     * @throws IllegalArgumentException where there is none, or one is something else
+     * @throws IllegalArgumentException if the list is empty or an address is malformed
      */
     public static Builder forAddresses(List<String> addresses) {
         if (addresses.isEmpty()) {
@@ -115,20 +128,20 @@ public final class MqClient implements AutoCloseable {
         return forTarget(target(addresses));
     }
 
-    /** A client of the server at {@code host:port}. */
+    /** Returns a builder for a client of the server at this host and port. */
     public static Builder forAddress(String host, int port) {
         return forAddresses(List.of(new ServerAddress(host, port).toString()));
     }
 
-    /** A client of what this target of gRPC stands for, such as {@code dns:///mq.example.com:50051}. */
+    /** Returns a builder for a client of any gRPC target, such as {@code dns:///mq.example.com:50051}. */
     public static Builder forTarget(String target) {
         return new Builder(target);
     }
 
     /**
-     * Opens a producer. Waits until the server has said how many partitions the topic has.
+     * Opens a producer. Blocks until the server has reported the topic's partitions.
      *
-     * @throws MqException where there is no such topic, or no server within the deadline
+     * @throws MqException if the topic does not exist, or no server responds within the deadline
      */
     public Producer producer(ProducerConfig config) {
         requireOpen();
@@ -138,15 +151,15 @@ public final class MqClient implements AutoCloseable {
         return self[0];
     }
 
-    /** Opens a producer with the defaults. */
+    /** Opens a producer for the topic with the default configuration; see {@link #producer(ProducerConfig)}. */
     public Producer producer(String topic) {
         return producer(ProducerConfig.of(topic));
     }
 
     /**
-     * Opens a consumer. Waits until the server has let it in.
+     * Opens a consumer. Blocks until the server has accepted it.
      *
-     * @throws MqException where there is no such topic, or no server within the deadline
+     * @throws MqException if a topic does not exist, or no server responds within the deadline
      */
     public Consumer consumer(ConsumerConfig config) {
         requireOpen();
@@ -157,9 +170,11 @@ public final class MqClient implements AutoCloseable {
     }
 
     /**
-     * Starts a worker of a queue group. Waits until the server has let it in.
+     * Starts a worker that passes a queue group's messages to the listener. Blocks until the server has accepted the
+     * worker.
      *
-     * @throws MqException where there is no such topic, the group is a log group, or no server answers within the deadline
+     * @throws MqException if the topic does not exist, the group is a log group, or no server responds within the
+     *     deadline
      */
     public QueueWorker worker(WorkerConfig config, QueueListener listener) {
         requireOpen();
@@ -169,7 +184,7 @@ public final class MqClient implements AutoCloseable {
         return worker;
     }
 
-    /** Topics and consumer groups. */
+    /** Returns a client for managing topics and consumer groups. */
     public Admin admin() {
         return new Admin(connection);
     }
@@ -180,7 +195,10 @@ public final class MqClient implements AutoCloseable {
         }
     }
 
-    /** Closes workers, then producers and consumers, then the connection. May be called twice. */
+    /**
+     * Closes all workers, then all producers and consumers, and then the connections. Calling this method again is
+     * harmless.
+     */
     @Override
     public void close() {
         closed = true;
@@ -195,7 +213,7 @@ public final class MqClient implements AutoCloseable {
         connection.callbacks().close();
     }
 
-    /** May be called again. */
+    /** Shuts the channel down gracefully, and forces the shutdown after a timeout. Idempotent. */
     private static void close(ManagedChannel channel) {
         channel.shutdown();
         try {
@@ -216,7 +234,7 @@ public final class MqClient implements AutoCloseable {
         }
     }
 
-    /** Not thread-safe. */
+    /** Configures and builds an {@link MqClient}. Not thread-safe. */
     public static final class Builder {
 
         private final String target;
@@ -239,15 +257,15 @@ public final class MqClient implements AutoCloseable {
             this.target = Objects.requireNonNull(target, "target");
         }
 
-        /** How long a call may take, and a stream until its first answer. Default: 10 s. */
+        /** Sets the timeout for each request, and for the first response on a stream. Default: 10 seconds. */
         public Builder deadline(Duration atMost) {
             deadline = atMost;
             return this;
         }
 
         /**
-         * Encrypts, and holds each server to the name by which it is listed. An authority that Java trusts has to vouch for
-         * it. Default: no encryption.
+         * Enables TLS with Java's default trusted CAs. Each server's certificate must match the host name that the
+         * client connects to. By default, connections are not encrypted.
          */
         public Builder tls() {
             isTls = true;
@@ -255,9 +273,9 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * As {@link #tls()}, with authorities of your own.
+         * Like {@link #tls()}, but trusts the CAs in the given file instead of Java's defaults.
          *
-         * @param file their certificates, PEM; read again every minute, as are the client's own
+         * @param file a PEM file of CA certificates, which is reloaded every minute
          */
         public Builder tls(Path file) {
             authorities = file;
@@ -265,10 +283,10 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * Shows servers a certificate, over TLS.
+         * Enables TLS and presents a client certificate. Both files are reloaded every minute.
          *
-         * @param chain PEM: the client's certificate first, then those that vouch for it
-         * @param key PEM: its private key, PKCS#8 without a password
+         * @param chain a PEM file with the client's certificate, followed by any intermediate certificates
+         * @param key a PEM file with the unencrypted PKCS#8 private key
          */
         public Builder certificate(Path chain, Path key) {
             certificateChain = Objects.requireNonNull(chain, "chain");
@@ -276,41 +294,49 @@ public final class MqClient implements AutoCloseable {
             return tls();
         }
 
-        /** What else gRPC has for connections, such as {@link io.grpc.TlsChannelCredentials}; takes the place of TLS by files. */
+        /**
+         * Sets custom gRPC channel credentials, such as {@link io.grpc.TlsChannelCredentials}. This overrides earlier
+         * calls to {@link #tls()} and {@link #certificate}.
+         */
         public Builder channelCredentials(ChannelCredentials credentials) {
             channelCredentials = Objects.requireNonNull(credentials, "credentials");
             isTls = false;
             return this;
         }
 
-        /** Signs in with a password. Default: as nobody in particular. */
+        /** Authenticates with a user name and password. By default, the client sends no credentials. */
         public Builder user(String name, String password) {
             signIn = SignIn.as(SignIn.basic(name, password));
             return this;
         }
 
-        /** Signs in with a token. */
+        /** Authenticates with a fixed bearer token. */
         public Builder token(String token) {
             signIn = SignIn.as(SignIn.bearer(token));
             return this;
         }
 
-        /** Signs in with tokens that end: each call and stream asks for one, on a thread where that may take its time. */
+        /**
+         * Authenticates with expiring bearer tokens. The supplier is called for every request and stream. It runs on a
+         * dedicated thread and may block.
+         */
         public Builder token(Supplier<String> tokens) {
             signIn = SignIn.asking(() -> SignIn.bearer(tokens.get()));
             return this;
         }
 
         /**
-         * Sends passwords and tokens to other machines without TLS, too, where whoever is on the way can read them. For
-         * networks that encrypt by themselves.
+         * Allows passwords and tokens to be sent to other machines without TLS, which exposes them to eavesdroppers.
+         * Use this only on a network that provides its own encryption.
          */
         public Builder allowPlainTextSignIn() {
             isPlainTextAllowed = true;
             return this;
         }
 
-        /** What else is to be put into every call to say who calls; takes the place of user and token. */
+        /**
+         * Sets custom gRPC call credentials. This overrides earlier calls to {@link #user} and {@link #token(String)}.
+         */
         public Builder callCredentials(CallCredentials credentials) {
             callCredentials = credentials;
             signIn = null;
@@ -318,8 +344,11 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * How long a connection with open streams may be silent before the server is asked whether it is there, and how
-         * long its answer may take. Default: 30 s and 10 s. The server refuses to be asked more than once a second.
+         * Configures keepalive pings on connections that have open streams.
+         *
+         * @param time how long a connection may be idle before the client pings the server. The server allows at most
+         *     one ping per second. Default: 30 seconds.
+         * @param timeout how long to wait for the response to a ping. Default: 10 seconds.
          */
         public Builder keepAlive(Duration time, Duration timeout) {
             keepAliveTime = time;
@@ -328,10 +357,12 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * Where callbacks and listeners run and futures complete. Default: the client's own threads, of which each producer
-         * and consumer has its own allowance. All of them share a supplied executor, so give it a thread for each callback
-         * that may block. With {@code Runnable::run} they run on the client's loop, which saves a change of threads and must
-         * then never be blocked.
+         * Sets the executor that runs callbacks and message listeners, and completes futures. By default, the client
+         * uses its own threads, with a separate limit for each producer and consumer.
+         *
+         * <p>All producers and consumers share a supplied executor, so it needs a thread for each callback that may
+         * block. With {@code Runnable::run}, callbacks run on the client's event loop. That avoids a thread switch, but
+         * the callbacks must never block.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;
@@ -339,15 +370,17 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * The largest answer that is taken. Default: whatever the server stores. A consumer gets no further than a message
-         * that is larger.
+         * Sets the maximum size of a response from the server, in bytes. A consumer cannot advance past a larger
+         * message. By default, there is no limit.
          */
         public Builder frameBytesMax(int bytes) {
             frameBytesMax = bytes;
             return this;
         }
 
-        /** What the server may have on its way to this client at first; it then adapts. Default: 4 MiB. */
+        /**
+         * Sets the initial HTTP/2 flow control window in bytes, which gRPC then adjusts automatically. Default: 4 MiB.
+         */
         public Builder flowControlBytes(int bytes) {
             flowControlBytes = bytes;
             return this;
@@ -362,9 +395,9 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * Connects nowhere yet.
+         * Builds the client, which does not connect until it is first used.
          *
-         * @throws IllegalArgumentException where a file for TLS is not as it must be
+         * @throws IllegalArgumentException if a TLS file is unreadable or invalid
          */
         public MqClient build() {
             return new MqClient(this);

@@ -6,27 +6,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What went wrong, as the server or this client says it. {@link #reason} is a stable name to switch on: those of the
- * server are in {@code docs/reference/errors.md}, the client's own are the constants here.
+ * An error reported by the server or detected by the client. {@link #reason} returns a stable identifier that programs
+ * can switch on. The server's reasons are listed in {@code docs/reference/errors.md}, and the client's reasons are the
+ * constants of this class.
  */
 public final class MqException extends RuntimeException {
 
-    /** The producer, consumer or client was closed. */
+    /** The producer, consumer, worker or client was closed. */
     public static final String CLIENT_CLOSED = "CLIENT_CLOSED";
 
-    /** The producer's buffer was full for longer than a send may wait. */
+    /** The producer's buffer stayed full for longer than {@link ProducerConfig#blockMax}. */
     public static final String BUFFER_FULL = "BUFFER_FULL";
 
-    /** The message was not sent in time; it is not stored. */
+    /** The message was not stored within the delivery timeout, and will not be stored. */
     public static final String DELIVERY_TIMEOUT = "DELIVERY_TIMEOUT";
 
-    /** The server did not answer in time; whether anything was done is unknown. */
+    /** The request was sent but not confirmed in time. It may or may not have taken effect. */
     public static final String OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN";
 
-    /** Another consumer of the group has or had the partition. */
+    /** The consumer no longer owns the partition. Its uncommitted messages will be redelivered. */
     public static final String PARTITION_LOST = "PARTITION_LOST";
 
-    /** For an error that has no reason of its own, such as a connection that cannot be made. */
+    /** The reason of an error that has no specific reason, such as a connection failure. */
     public static final String NONE = "";
 
     private final Status.Code code;
@@ -58,29 +59,30 @@ public final class MqException extends RuntimeException {
         return code;
     }
 
-    /** A stable name, or {@link #NONE}. */
+    /** Returns a stable identifier of the error, such as {@code TOPIC_EXISTS}, or {@link #NONE}. */
     public String reason() {
         return reason;
     }
 
     /**
-     * Whether another attempt may succeed. If {@link #isOutcomeUnknown} as well, it may then have taken effect twice.
+     * Returns whether a retry may succeed. If {@link #isOutcomeUnknown} is also true, a retry may apply the request
+     * twice.
      */
     public boolean isRetryable() {
         return retryable;
     }
 
-    /** Whether what was asked for may have been done in spite of this. Otherwise, nothing was changed. */
+    /** Returns whether the request may have taken effect despite this error. If false, the request changed nothing. */
     public boolean isOutcomeUnknown() {
         return outcomeUnknown;
     }
 
-    /** How long to wait before another attempt, where the server said so. */
+    /** Returns how long to wait before retrying, if the server specified a delay. */
     public Optional<Duration> retryAfter() {
         return retryAfter == null ? Optional.empty() : retryAfter;
     }
 
-    /** The facts behind the text. */
+    /** Returns the machine-readable details of the error, as key-value pairs. */
     public Map<String, String> metadata() {
         return metadata == null ? Map.of() : metadata;
     }

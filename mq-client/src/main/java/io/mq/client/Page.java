@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A part of a list, in the order of names, or of partitions and offsets.
+ * One page of a listing. Topics and groups are sorted by name, and messages by partition and offset.
  *
- * @param nextToken to ask for the next page with; empty after the last
+ * @param items the items on this page
+ * @param nextToken the token with which to request the next page; empty on the last page
  */
 public record Page<T>(List<T> items, Optional<String> nextToken) {
 
