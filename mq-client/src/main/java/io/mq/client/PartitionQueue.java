@@ -7,10 +7,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What is to be sent to one partition: an open batch into which senders append, and full ones before it.
+ * The batches that wait to be sent to one partition: any number of full batches, followed by one open batch to which
+ * messages are appended.
  *
- * <p>Safe for use by any thread; only the loop takes out. Whoever takes a batch out of {@code open} seals it, outside
- * the lock: compressing one must not keep others from appending to the next.
+ * <p>Thread-safe, but only the event loop removes batches. The thread that takes a batch out of {@code open} builds it
+ * outside the lock, so that compression does not block appends to the next batch.
  */
 final class PartitionQueue {
 
@@ -18,18 +19,22 @@ final class PartitionQueue {
 
     private final Object lock = new Object();
 
-    /** Full batches in order. The first may not be sealed yet: the thread that seals it then tells the loop. */
+    /**
+     * The full batches, in order. A batch may still be being built; the building thread wakes the event loop when it is
+     * done.
+     */
     private final Queue<PendingBatch> full = new ConcurrentLinkedQueue<>();
 
-    /** The batch that gathers messages; null or with at least one message. Under the lock. */
+    /** The batch to which messages are appended. It is either null or non-empty. Guarded by {@code lock}. */
     private PendingBatch open;
 
     /**
-     * Whether the loop has nothing in flight and found nothing here: the next append has to tell it. Under the lock.
+     * Whether the event loop found this queue empty with nothing in flight, so the next append must wake it. Guarded by
+     * {@code lock}.
      */
     private boolean idle = true;
 
-    /** Why nothing is taken any more, or null. Under the lock. */
+    /** The reason why the queue was closed, or null while it is open. Guarded by {@code lock}. */
     private MqException closed;
 
     PartitionQueue(BuilderPool builders) {
@@ -37,12 +42,12 @@ final class PartitionQueue {
     }
 
     /**
-     * Adds a message.
+     * Appends a message.
      *
-     * @param size that it adds to a batch
-     * @param bytesMax of a batch; a message that is larger gets a batch of its own
-     * @return whether the loop must be told that there is something to send
-     * @throws MqException where the queue is closed
+     * @param size the number of bytes that the message adds to a batch
+     * @param bytesMax the maximum batch size. A larger message gets a batch of its own.
+     * @return whether the caller must wake the event loop
+     * @throws MqException if the queue is closed
      */
     boolean append(Record record, int size, int bytesMax, long budget, SendCallback callback) {
         PendingBatch filled = null;
@@ -71,10 +76,11 @@ final class PartitionQueue {
     }
 
     /**
-     * Takes out the next batch.
+     * Removes the next batch to send.
      *
-     * @param evenIfOpen whether a batch that is not full will do; where there is none either, the queue is idle
-     * @return a sealed batch, or null
+     * @param evenIfOpen whether to take the open batch if there is no full one. If there is no open batch either, the
+     *     queue becomes idle.
+     * @return a built batch, or null if none is ready
      */
     PendingBatch poll(boolean evenIfOpen) {
         PendingBatch next = full.peek();
@@ -86,7 +92,7 @@ final class PartitionQueue {
         }
         synchronized (lock) {
             if (!full.isEmpty()) {
-                // Not sealed yet: the thread that seals it then tells the loop.
+                // A batch has just become full. The thread that builds it will wake the event loop.
                 return null;
             }
             next = open;
@@ -100,7 +106,9 @@ final class PartitionQueue {
         return next;
     }
 
-    /** Takes out what has waited since before a point in time. Batches that are just being sealed are left. */
+    /**
+     * Removes and returns the batches created before {@code nanoTime}. Batches that are still being built stay queued.
+     */
     List<PendingBatch> pollOlderThan(long nanoTime) {
         List<PendingBatch> old = new ArrayList<>();
         PendingBatch first = full.peek();
@@ -117,7 +125,7 @@ final class PartitionQueue {
         return old;
     }
 
-    /** All batches that wait, the open one last; they stay. */
+    /** Returns all queued batches in order, including the open batch, without removing them. */
     List<PendingBatch> waiting() {
         synchronized (lock) {
             List<PendingBatch> all = new ArrayList<>(full);
@@ -128,7 +136,7 @@ final class PartitionQueue {
         }
     }
 
-    /** Takes no more. */
+    /** Closes the queue, so that further appends throw {@code why}. */
     void close(MqException why) {
         synchronized (lock) {
             if (closed == null) {
@@ -137,7 +145,7 @@ final class PartitionQueue {
         }
     }
 
-    /** Takes out everything; a batch that is just being sealed comes along and may not be sealed yet. */
+    /** Removes and returns all batches, including any that another thread is still building. */
     List<PendingBatch> drain() {
         synchronized (lock) {
             List<PendingBatch> all = waiting();

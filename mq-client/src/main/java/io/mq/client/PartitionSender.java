@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The order in which one partition's batches go out, again where that is needed, and their numbers.
+ * Decides which of a partition's batches is sent next, assigns sequence numbers, and handles retries.
  *
- * <p>A batch gets its number when it is sent. The server stores numbers without gaps, so one batch that fails takes
- * those behind it along: this waits until all that are on their way have been answered, goes back to the number of the
- * first that failed, and sends what is left from there. A batch that failed for good leaves no hole, since what was
- * behind it is numbered anew; a batch that may be stored keeps its number until the server has said that it is not.
+ * <p>A batch gets its sequence number when it is sent. The server accepts no gaps in the sequence, so when one batch
+ * fails, all later in-flight batches fail too. The sender waits for all their results, rewinds to the sequence number
+ * of the first failed batch, and resends from there. A batch that failed permanently leaves no gap, because the later
+ * batches are renumbered. A batch that may have been stored keeps its number until the server confirms that it was not
+ * stored.
  *
- * <p>Confined to the loop, but for {@link #markWoken} and {@link #queue}.
+ * <p>Confined to the event loop, except for {@link #markWoken} and {@link #queue}.
  */
 final class PartitionSender {
 
@@ -22,39 +23,36 @@ final class PartitionSender {
     private final PartitionQueue queue;
     private final int inFlightMax;
 
-    /** Batches sent on the present stream, in the order of their numbers. */
+    /** The batches sent on the current stream, in sequence order. */
     private final Deque<PendingBatch> inFlight = new ArrayDeque<>();
 
-    /** Batches to send again, in this order and before anything from the queue. */
+    /** The batches to resend, in order. They are sent before any batch from the queue. */
     private final Deque<PendingBatch> resend = new ArrayDeque<>();
 
     private final AtomicBoolean woken = new AtomicBoolean();
 
-    /** How many of {@code inFlight} the server has not answered. */
+    /** The number of batches in {@code inFlight} that have no result yet. */
     private int unanswered;
 
-    /** The number that the next batch gets for its first record. */
+    /** The sequence number for the first record of the next batch. */
     private int nextSequence;
 
     /**
-     * The number after the last record that the server is known to have stored. Numbers wrap around: compare them by
-     * their difference.
+     * The sequence number after the last record that is known to be stored. Sequence numbers wrap around, so compare
+     * them by subtraction.
      */
     private int storedSequence;
 
-    /**
-     * The failure of the batch with the lowest number; null where none has failed. Nothing is sent until all is
-     * answered.
-     */
+    /** The error of the earliest failed batch, or null if none has failed. While it is set, nothing is sent. */
     private MqException failure;
 
-    /** The number of the batch with that failure. */
+    /** The sequence number of the earliest failed batch. */
     private int failedSequence;
 
-    /** Whether sending waits for a retry's pause to end. */
+    /** Whether sending is paused for a retry backoff. */
     private boolean pausing;
 
-    /** Whether this partition stands in the {@link SenderLine}. */
+    /** Whether this partition is currently queued in the {@link SenderLine}. */
     private boolean inLine;
 
     PartitionSender(int partition, PartitionQueue queue, int inFlightMax) {
@@ -71,7 +69,7 @@ final class PartitionSender {
         return queue;
     }
 
-    /** @return whether it was not marked before. Safe for use by any thread. */
+    /** Marks the partition as having new messages, and returns false if it was already marked. Thread-safe. */
     boolean markWoken() {
         return woken.compareAndSet(false, true);
     }
@@ -91,8 +89,9 @@ final class PartitionSender {
     }
 
     /**
-     * Takes out the next batch to send; null where there is none now. While others of the partition are in flight, only
-     * a full batch goes. To hold back more makes batches larger, and is slower all the same with 1,000 partitions.
+     * Removes and returns the next batch to send, or null if nothing can be sent now. A partly filled batch is sent
+     * only if the partition has no batch in flight. Waiting longer would make batches larger, but is slower with 1,000
+     * partitions.
      */
     PendingBatch next() {
         if (failure != null || pausing || inFlight.size() >= inFlightMax) {
@@ -102,12 +101,14 @@ final class PartitionSender {
         return again == null ? queue.poll(inFlight.isEmpty()) : again;
     }
 
-    /** Takes back the batch that {@link #next} gave, since the server's window has no room for it. */
+    /**
+     * Puts back the batch that {@link #next} returned, because it does not fit into the server's flow control window.
+     */
     void giveBack(PendingBatch batch) {
         resend.addFirst(batch);
     }
 
-    /** Gives the batch its number; it is about to be sent. */
+    /** Records that the batch is about to be sent, and assigns its sequence number if it has none. */
     void sending(PendingBatch batch) {
         if (!batch.numbered) {
             batch.baseSequence = nextSequence;
@@ -120,7 +121,7 @@ final class PartitionSender {
         unanswered++;
     }
 
-    /** The server has stored it. */
+    /** Records that the server has stored the batch. */
     void stored(PendingBatch batch) {
         unanswered--;
         inFlight.remove(batch);
@@ -130,7 +131,7 @@ final class PartitionSender {
         }
     }
 
-    /** The server has not stored it and never will. */
+    /** Records that the batch failed permanently and will not be retried. */
     void failedForGood(PendingBatch batch, MqException why) {
         unanswered--;
         inFlight.remove(batch);
@@ -138,9 +139,10 @@ final class PartitionSender {
     }
 
     /**
-     * The server has not stored it and never will, but may store parts of it, which take its place.
+     * Records that the server rejected the batch, and replaces the batch with smaller parts that are retried
+     * separately.
      *
-     * @param parts all of its messages, in their order
+     * @param parts batches that together contain all messages of the rejected batch, in order
      */
     void refused(PendingBatch batch, List<PendingBatch> parts, MqException why) {
         unanswered--;
@@ -154,7 +156,7 @@ final class PartitionSender {
         noteFailure(batch, why);
     }
 
-    /** The server has not stored it, or does not know, but may store it when it is sent again. */
+    /** Records that the batch failed with a retryable error, and keeps it for resending. */
     void failedForNow(PendingBatch batch, MqException why) {
         unanswered--;
         batch.answered = true;
@@ -169,15 +171,19 @@ final class PartitionSender {
         }
     }
 
-    /** Whether a batch failed and all others are answered, so that {@link #rewind} can follow. */
+    /**
+     * Returns whether a batch has failed and all in-flight batches have a result, so that {@link #rewind} can be
+     * called.
+     */
     boolean isToRewind() {
         return failure != null && unanswered == 0;
     }
 
     /**
-     * Goes back to the batch that failed first, but not to numbers that are stored.
+     * Queues the failed batches for resending, and resets the sequence number to that of the earliest failed batch.
+     * Sequence numbers that are known to be stored are not reused.
      *
-     * @return why it failed
+     * @return the error of the earliest failed batch
      */
     MqException rewind() {
         MqException why = failure;
@@ -197,15 +203,15 @@ final class PartitionSender {
         failure = null;
     }
 
-    /** The stream is gone, and with it the answers to all that was in flight. */
+    /** Queues all in-flight batches for resending, because the stream was lost before their results arrived. */
     void streamBroken() {
         requeue();
         pausing = false;
     }
 
     /**
-     * On a new stream, whose start has put an end to all that was under way on others: what has a number below the
-     * server's next one is stored there. All else is not and gets a new number.
+     * Synchronizes with the server's next sequence number after a new stream has fenced the earlier streams. Batches
+     * below that number were stored and keep their numbers. All other batches were not stored and will be renumbered.
      */
     void resume(int serverNext) {
         boolean stored = true;
@@ -220,12 +226,12 @@ final class PartitionSender {
         storedSequence = serverNext;
     }
 
-    /** Stops sending, or goes on. */
+    /** Pauses or resumes sending. */
     void setPausing(boolean whether) {
         pausing = whether;
     }
 
-    /** Takes out all batches, queued or sent, that have waited since before this time. */
+    /** Removes and returns all batches created before {@code nanoTime}, whether they are queued or in flight. */
     List<PendingBatch> removeOlderThan(long nanoTime) {
         List<PendingBatch> old = new ArrayList<>();
         removeOlderThan(nanoTime, inFlight, old);
@@ -244,7 +250,7 @@ final class PartitionSender {
         from.removeAll(old);
     }
 
-    /** The batches that are neither stored nor given up, in order. */
+    /** Returns the batches that have neither been stored nor failed permanently, in order. */
     List<PendingBatch> unresolved() {
         List<PendingBatch> all = new ArrayList<>(inFlight);
         all.addAll(resend);
@@ -252,7 +258,7 @@ final class PartitionSender {
         return all;
     }
 
-    /** Takes out all batches. */
+    /** Removes and returns all batches. */
     List<PendingBatch> drain() {
         List<PendingBatch> all = new ArrayList<>(inFlight);
         all.addAll(resend);

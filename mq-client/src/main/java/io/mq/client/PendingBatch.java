@@ -12,23 +12,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Messages of one partition from the send of the first until all are stored or given up.
+ * A batch of messages for one partition, with their callbacks. It exists from the first message's send until the batch
+ * is stored or fails.
  *
- * <p>It is filled under the lock of its {@link PartitionQueue} and sealed by the thread that took it out. From then on
- * it belongs to the loop.
+ * <p>Messages are added under the lock of the {@link PartitionQueue}. The thread that closes the batch to further
+ * messages then builds it with {@link #seal}. After that, the batch is confined to the event loop.
  */
 final class PendingBatch {
 
     private static final int CALLBACKS_FIRST = 8;
 
-    /** What became of a batch. */
+    /** The result of a batch, which can be reported to the callback of each of its messages. */
     @FunctionalInterface
     interface Outcome {
 
-        /** Reports nothing: the batch is unresolved, or was replaced by its halves. */
+        /** An outcome that reports nothing, for a batch that has no result yet or was split in two. */
         Outcome NONE = (index, callback) -> {};
 
-        /** Calls the callback of the message at this index. */
+        /** Reports the result to the callback of the message at this index. */
         void report(int index, SendCallback callback);
     }
 
@@ -41,21 +42,19 @@ final class PendingBatch {
 
     private volatile RecordBatch sealed;
 
-    /**
-     * The first record's number among all that this producer has sent to the partition. Valid only if {@code numbered}.
-     */
+    /** The sequence number of the batch's first record. Valid only if {@code numbered} is true. */
     int baseSequence;
 
-    /** Whether {@code baseSequence} may not change any more, since the batch was sent with it and may be stored. */
+    /** Whether {@code baseSequence} is fixed, because the batch was sent with that number and may have been stored. */
     boolean numbered;
 
-    /** Whether it may be stored: it was sent, and the server has not said that it was not stored. */
+    /** Whether the batch may have been stored: it was sent, and the server has not reported a definite failure. */
     boolean uncertain;
 
-    /** Whether the server has stored it, though its answer was lost; it is sent again to learn where. */
+    /** Whether the batch is known to be stored although its result was lost. It is resent only to learn its offset. */
     boolean knownStored;
 
-    /** Whether the server has answered the latest attempt, which then failed and is repeated. */
+    /** Whether the latest attempt has received a failure result, so the batch is waiting to be resent. */
     boolean answered;
 
     private List<Runnable> endings;
@@ -109,8 +108,8 @@ final class PendingBatch {
     }
 
     /**
-     * Splits a sealed batch of two or more messages into two halves, in order, which replace it. Whoever waits for its
-     * end waits for that of both.
+     * Splits a built batch of at least two messages into two halves that replace it. Tasks registered with
+     * {@link #onEnd} run when both halves have completed.
      */
     List<PendingBatch> split(BuilderPool pool) {
         List<ByteBuffer> records = sealed.records();
@@ -143,7 +142,7 @@ final class PendingBatch {
         return part;
     }
 
-    /** Sets what runs when the batch is stored or given up, after its messages' callbacks. */
+    /** Registers a task to run after the batch is stored or has failed, and its messages' callbacks have run. */
     void onEnd(Runnable ending) {
         if (endings == null) {
             endings = new ArrayList<>(1);
@@ -155,14 +154,14 @@ final class PendingBatch {
         outcome.complete(known);
     }
 
-    /** Runs the messages' callbacks after {@link #resolve}; to be called on the application's executor. */
+    /** Runs the messages' callbacks. Must be called on a callback thread, after {@link #resolve}. */
     void runCallbacks() {
         Outcome known = outcome.join();
         for (int i = 0; i < count; i++) {
             try {
                 known.report(i, callbacks[i]);
             } catch (RuntimeException | Error e) {
-                // The callbacks behind it must still run.
+                // Report the failure and continue, so that the remaining callbacks still run.
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }

@@ -13,31 +13,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Publishes messages to one topic. A topic has its own stream to the server, so it belongs to the producer and not to the
- * message; for several topics, make several producers, of which one costs a stream and no thread.
+ * Publishes messages to one topic. Create one producer for each topic with {@link MqClient#producer(ProducerConfig)}.
+ * Producers are cheap: each needs one stream per shard and no thread of its own.
  *
- * <p><b>Order.</b> Messages of one partition are stored in the order of their sends, lost connections and retries
- * included, and each is stored once, as long as the producer is idempotent, which it is by default. A message that fails
- * leaves the others as they are.
+ * <p><b>Order.</b> By default, the producer is idempotent. Each message is then stored once, and the messages of a
+ * partition are stored in the order in which they were sent, even across reconnects and retries.
  *
- * <p><b>Batches.</b> A message that finds nothing of its partition on its way goes at once. While something is on its
- * way, messages gather, up to the size of a batch. Messages without a key go to the partitions in turn: one by one while
- * little is unconfirmed, and up to a batch at a time under load.
+ * <p><b>Batching.</b> A message is sent immediately if its partition has no batch in flight. Otherwise it is added to
+ * the next batch, which is sent when it is full or the earlier batches have completed. Messages without a key go to the
+ * partitions in turn: one message at a time under light load, and up to a batch at a time under heavy load.
  *
- * <p><b>Durability.</b> A message that is confirmed is as durable as {@link Published} says.
+ * <p><b>Durability.</b> {@link Published#durability} reports how durably an acknowledged message is stored.
  *
- * <p><b>Threads.</b> Safe for use by any thread. Futures complete, and callbacks run, on the client's callback executor.
+ * <p><b>Threads.</b> Thread-safe. Futures complete and callbacks run on the client's callback threads.
  *
- * <p><b>Failure.</b> A message that cannot be stored fails with an {@link MqException}, and no other because of it: a batch
- * that the server refuses is sent again in halves until what it refuses is alone. {@link MqException#isOutcomeUnknown}
- * says when a message may be stored all the same.
+ * <p><b>Failure.</b> A message that cannot be stored fails with an {@link MqException}. An invalid message does not
+ * fail the other messages in its batch: the producer splits a rejected batch in halves and resends them until it has
+ * isolated that message. If {@link MqException#isOutcomeUnknown} is true, a failed message may still have been stored.
  */
 public final class Producer implements AutoCloseable {
 
-    /** What a message takes beside its bytes: its future, and its place in the batch. */
+    /** The estimated memory per message in addition to its bytes, for its future and its slot in the batch. */
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
-    /** Charged for a call of its own, so that the buffer holds no more calls than are answered within their deadline. */
+    /**
+     * The bytes charged to the buffer for each scheduled message, which needs its own call. This limits concurrent
+     * calls to a number that can complete within the deadline.
+     */
     private static final int CALL_OVERHEAD_BYTES = 32 << 10;
 
     private final ProducerConfig config;
@@ -63,7 +65,7 @@ public final class Producer implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Waits for the first stream, which tells how many partitions there are. */
+    /** Creates a producer, and blocks until its first stream has opened and reported the number of partitions. */
     static Producer open(ProducerConfig config, Connection connection, Runnable onClose) {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
@@ -84,13 +86,13 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message. Waits while the buffer is full, at the most as long as configured; on a thread of the client's own
-     * loop it fails instead of waiting.
+     * Sends a message asynchronously. If the buffer is full, this method blocks for up to
+     * {@link ProducerConfig#blockMax}. On the client's event loop, it throws instead of blocking.
      *
-     * @return what completes when the message is stored, or fails with an {@link MqException}. To cancel it does not take
-     *     the message back.
-     * @throws MqException where the message is not even taken: {@code BUFFER_FULL}, {@code MESSAGE_TOO_LARGE}, {@code
-     *     PARTITION_NOT_FOUND}, or why the producer is closed
+     * @return a future that completes when the message is stored, or fails with an {@link MqException}. Cancelling the
+     *     future does not cancel the send.
+     * @throws MqException if the producer does not accept the message: {@code BUFFER_FULL}, {@code MESSAGE_TOO_LARGE},
+     *     {@code PARTITION_NOT_FOUND}, or the error that closed the producer
      */
     public CompletableFuture<Published> send(Message message) {
         PublishFuture future = new PublishFuture();
@@ -99,9 +101,9 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message as {@link #send(Message)} does, and tells a callback of what became of it.
+     * Like {@link #send(Message)}, but reports the result to a callback instead of a future.
      *
-     * @throws MqException where the message is not even taken; the callback is then not run
+     * @throws MqException if the producer does not accept the message. The callback is not called in that case.
      */
     public void send(Message message, SendCallback callback) {
         Record record = message.record();
@@ -126,16 +128,19 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Stores a message that joins the topic at a time up to 366 days ahead; at once where that has passed. It is sent once,
-     * within the client's deadline, and in no order with other sends.
+     * Schedules a message to be appended to the topic at the given time, up to 366 days ahead. If the time has passed,
+     * the message is appended immediately.
      *
-     * @throws MqException where the message is not even taken: {@code BUFFER_FULL} or {@code CLIENT_CLOSED}
+     * <p>The message is sent as a separate request with the client's deadline. It is not retried, and is not ordered
+     * with other sends.
+     *
+     * @throws MqException if the producer does not accept the message: {@code BUFFER_FULL} or {@code CLIENT_CLOSED}
      */
     public CompletableFuture<Scheduled> schedule(Message message, Instant at) {
         return schedule(message, PublishRequest.newBuilder().setDeliverAt(Times.toProto(at)));
     }
 
-    /** As {@link #schedule(Message, Instant)}, after a delay by the server's clock. */
+    /** Like {@link #schedule(Message, Instant)}, but with a delay that is measured by the server's clock. */
     public CompletableFuture<Scheduled> schedule(Message message, Duration delay) {
         return schedule(message, PublishRequest.newBuilder().setDelay(Times.toProto(delay)));
     }
@@ -150,7 +155,10 @@ public final class Producer implements AutoCloseable {
         return scheduled.send(request, () -> budget.giveBack(cost));
     }
 
-    /** Takes back a scheduled message of any producer. {@code NOT_FOUND} where it has joined the topic, or was cancelled. */
+    /**
+     * Cancels a scheduled message in this topic, even if another producer scheduled it. Fails with {@code NOT_FOUND} if
+     * the message has already been appended or cancelled.
+     */
     public CompletableFuture<Void> cancel(String scheduleId) {
         return scheduled.cancel(scheduleId);
     }
@@ -185,22 +193,24 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** How many partitions the topic had when the present stream was opened. */
+    /** Returns the number of partitions that the topic had when the producer last opened a stream. */
     public int partitions() {
         return lanes.senders().length;
     }
 
-    /** Bytes of messages that are not confirmed, with what each takes beside its bytes. */
+    /**
+     * Returns the buffer space that unacknowledged messages currently use, in bytes, including per-message overhead.
+     */
     public long bufferedBytes() {
         return budget.taken();
     }
 
     /**
-     * Waits until all that was sent before has completed, one way or another, and its callbacks have run. That takes no
-     * longer than the delivery timeout.
+     * Blocks until all previously sent messages have been stored or have failed, and their callbacks have run. Each
+     * message completes within the delivery timeout.
      *
-     * @throws MqException where the thread is interrupted
-     * @throws IllegalStateException in one of this producer's callbacks, which would wait for itself
+     * @throws MqException if the thread is interrupted
+     * @throws IllegalStateException if called from one of this producer's callbacks, which would deadlock
      */
     public void flush() {
         if (lanes.isInCallback()) {
@@ -214,15 +224,18 @@ public final class Producer implements AutoCloseable {
         return CompletableFuture.allOf(lanes.flush(), scheduled.flush());
     }
 
-    /** {@link #close(Duration)} with the delivery timeout. */
+    /** Calls {@link #close(Duration)} with the delivery timeout. */
     @Override
     public void close() {
         close(config.deliveryTimeout());
     }
 
     /**
-     * Takes no more messages, waits for those that were sent, and gives up what is not confirmed in time. May be called
-     * twice. In one of this producer's callbacks it returns at once, and the messages still get this time.
+     * Stops accepting messages, and waits up to {@code atMost} for the pending messages to complete. Messages that are
+     * still unacknowledged then fail. Calling this method again is harmless.
+     *
+     * <p>If called from one of this producer's callbacks, the method returns immediately, and the pending messages
+     * still have {@code atMost} to complete.
      */
     public void close(Duration atMost) {
         isClosed = true;
@@ -232,7 +245,7 @@ public final class Producer implements AutoCloseable {
         }
         budget.close();
         if (lanes.isInCallback()) {
-            // Waiting here would wait for this very callback.
+            // Do not block, because the flush would wait for the callback that is calling this method.
             var unused = allCompleted()
                     .orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS)
                     .whenComplete((done, timeout) -> shutDown(closed));
@@ -243,7 +256,7 @@ public final class Producer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // What is left fails now, with this as its reason.
+            // Attach the cause to the error with which the remaining messages now fail.
             closed.addSuppressed(e);
         }
         shutDown(closed);

@@ -10,19 +10,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a producer is to do. Immutable.
+ * The configuration of a {@link Producer}. Create one with {@link #builder}. Immutable.
  *
- * @param topic to which all its messages go
- * @param durability the least that is to be confirmed; empty for the strongest that the deployment has
- * @param compression of whole batches
- * @param batchBytesMax what messages gather to while others of their partition are on their way; the server may allow less
- * @param framesInFlightMax batches of one partition that may be on their way at once
- * @param bufferBytesMax what all messages that are not confirmed may take together
- * @param blockMax how long a send may wait for room in the buffer; zero to fail at once
- * @param deliveryTimeout when a message that is not confirmed is given up, counted from its send
- * @param idempotent whether the server is to recognise what is sent twice. Without it, a lost connection may store
- *     messages twice, and a retry may change their order.
- * @param producerId not 0; empty for one at random. A producer with the same one ends this one.
+ * @param topic the topic to publish to
+ * @param durability the minimum durability of an acknowledged message; empty for the strongest that the server supports
+ * @param compression the codec with which each batch is compressed
+ * @param batchBytesMax the maximum size of a batch before compression. The server may impose a lower limit.
+ * @param framesInFlightMax the maximum number of batches in flight per partition, from 1 to 16
+ * @param bufferBytesMax the maximum total size of all unacknowledged messages
+ * @param blockMax how long a send may block while the buffer is full; zero to fail immediately
+ * @param deliveryTimeout how long after its send an unacknowledged message fails
+ * @param idempotent whether the server deduplicates retries. If false, a reconnect may store messages twice, and a
+ *     retry may reorder them.
+ * @param producerId a non-zero id for an idempotent producer; empty for a random id. A new producer with the same id
+ *     fences the old one.
  */
 public record ProducerConfig(
         String topic,
@@ -36,12 +37,10 @@ public record ProducerConfig(
         boolean idempotent,
         OptionalLong producerId) {
 
-    /** A header with one record has to fit in. */
+    /** The lowest allowed batch size, which leaves space for the batch header and a record. */
     private static final int BATCH_BYTES_MIN = 1 << 10;
 
-    /**
-     * The server remembers so many of a producer's last batches in a partition, to recognise one that is sent again.
-     */
+    /** The server can detect duplicates only among a producer's last 16 batches per partition. */
     private static final int FRAMES_IN_FLIGHT_LIMIT = 16;
 
     public ProducerConfig {
@@ -64,7 +63,7 @@ public record ProducerConfig(
         require(idempotent || producerId.isEmpty(), "a producerId is of use to an idempotent producer only");
     }
 
-    /** The defaults for a topic. */
+    /** Returns the default configuration for the topic. */
     public static ProducerConfig of(String topic) {
         return builder(topic).build();
     }
@@ -73,7 +72,7 @@ public record ProducerConfig(
         return new Builder(topic);
     }
 
-    /** Not thread-safe. */
+    /** Builds a {@link ProducerConfig}. Not thread-safe. */
     public static final class Builder {
 
         private final String topic;
@@ -101,49 +100,65 @@ public record ProducerConfig(
             return this;
         }
 
-        /** Default: 512 KiB. */
+        /** Sets the maximum size of a batch before compression, at least 1 KiB. Default: 512 KiB. */
         public Builder batchBytesMax(int bytes) {
             batchBytesMax = bytes;
             return this;
         }
 
-        /** Default: 8. */
+        /** Sets the maximum number of batches in flight per partition, from 1 to 16. Default: 8. */
         public Builder framesInFlightMax(int frames) {
             framesInFlightMax = frames;
             return this;
         }
 
-        /** Default: 32 MiB. */
+        /**
+         * Sets the maximum total size of all unacknowledged messages, which must be at least the batch size. Default:
+         * 32 MiB.
+         */
         public Builder bufferBytesMax(long bytes) {
             bufferBytesMax = bytes;
             return this;
         }
 
-        /** Default: one minute. Zero: a send that finds the buffer full fails at once. */
+        /**
+         * Sets how long a send may block while the buffer is full. With zero, the send fails immediately. Default: 1
+         * minute.
+         */
         public Builder blockMax(Duration atMost) {
             blockMax = atMost;
             return this;
         }
 
-        /** Default: two minutes. */
+        /** Sets how long the producer tries to deliver a message before failing it. Default: 2 minutes. */
         public Builder deliveryTimeout(Duration atMost) {
             deliveryTimeout = atMost;
             return this;
         }
 
-        /** Default: true. */
+        /**
+         * Sets whether the server deduplicates retries, so that each message is stored once and in order. Default:
+         * true.
+         */
         public Builder idempotent(boolean whether) {
             idempotent = whether;
             return this;
         }
 
-        /** Default: a random one. */
+        /**
+         * Sets a non-zero producer id. A new producer with the same id fences the old one. By default, the id is
+         * random.
+         */
         public Builder producerId(long id) {
             producerId = OptionalLong.of(id);
             return this;
         }
 
-        /** @throws IllegalArgumentException where the values do not fit together */
+        /**
+         * Builds the configuration.
+         *
+         * @throws IllegalArgumentException if a value is out of range or conflicts with another value
+         */
         public ProducerConfig build() {
             return new ProducerConfig(
                     topic,

@@ -4,49 +4,53 @@ import io.mq.proto.PublishStreamInit;
 import java.util.OptionalInt;
 
 /**
- * What is known of the lives of a producer's number on the server. Each stream begins one, and says which it follows: a
- * stream that was given up on may begin late, by way of another node, and must not put an end to the one that took its
- * place. Confined to the loop.
+ * Tracks the epoch of an idempotent producer. Each stream starts a new epoch, and names the epoch that it expects to
+ * replace. This prevents an abandoned stream, which another node may forward late, from fencing its successor.
+ *
+ * <p>Confined to the event loop.
  */
 final class ProducerLives {
 
     private static final String EPOCH = "epoch";
 
-    /** The latest epoch that is known; empty where the next stream ends whatever epoch there is. */
+    /** The latest known epoch. If empty, the next stream replaces the current epoch unconditionally. */
     private OptionalInt latest;
 
-    /** How many streams have asked to follow the latest epoch. At most one of them can. */
+    /** The number of streams that have tried to replace the latest epoch. At most one of them can succeed. */
     private int attempts;
 
     private ProducerLives(OptionalInt latest) {
         this.latest = latest;
     }
 
-    /** For a producer id that nobody else has used. */
+    /** Creates the state for a new, random producer id. */
     static ProducerLives ofNewNumber() {
         return new ProducerLives(OptionalInt.of(0));
     }
 
-    /** For a producer id that may have been used before. A producer that still uses it is ended. */
+    /**
+     * Creates the state for an id that the application chose. The first stream fences any producer that still uses the
+     * id.
+     */
     static ProducerLives ofGivenNumber() {
         return new ProducerLives(OptionalInt.empty());
     }
 
-    /** Asks the server to open the stream only after the latest known epoch. */
+    /** Makes the stream's opening conditional on the server still being at the latest known epoch. */
     void follow(PublishStreamInit.Builder init) {
         attempts++;
         latest.ifPresent(init::setAfterEpoch);
     }
 
-    /** A stream has begun. */
+    /** Records that a stream has opened with this epoch. */
     void begun(int epoch) {
         latest = OptionalInt.of(epoch);
         attempts = 0;
     }
 
     /**
-     * Whether an earlier attempt of this producer was the reason for the refusal. The next stream then follows that
-     * attempt's epoch.
+     * Returns whether this producer was fenced by one of its own earlier attempts to open a stream. If so, adopts that
+     * attempt's epoch, so that the next attempt can succeed.
      */
     boolean isOvertaken(MqException refusal) {
         if (!refusal.reason().equals(Reasons.PRODUCER_FENCED) || latest.isEmpty() || attempts < 2) {

@@ -9,26 +9,32 @@ import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
 
-/** One open PublishStream. Confined to the loop. */
+/** A single {@code PublishStream} gRPC call. Confined to the event loop. */
 final class PublishCall extends ClientCall.Listener<PublishStreamResponse> implements LastingStream.Call {
 
-    /** About two batches: the connection sends one while the next is made. */
+    /**
+     * The number of bytes that gRPC may queue for sending. This is about two batches, so one is sent while the next is
+     * built.
+     */
     private static final int QUEUED_BYTES_MAX = 1 << 20;
 
-    /** No limit of its own: there are as many answers as frames in flight, and they are small. */
+    /**
+     * The number of responses requested from gRPC. It is unlimited, because results are small and bounded by the frames
+     * in flight.
+     */
     private static final int ANSWERS_MAX = Integer.MAX_VALUE;
 
-    /** The session that the call belongs to; called on the loop. */
+    /** Receives the call's events on the event loop. */
     interface Owner {
 
         void opened(PublishCall call, PublishStreamReady ready);
 
         void result(PublishCall call, FrameResult result);
 
-        /** The call takes more. */
+        /** Called when the call can accept more frames. */
         void ready(PublishCall call);
 
-        /** The call has ended; nothing else is told of it. */
+        /** Called when the call has ended. No further events follow. */
         void ended(PublishCall call, MqException why);
     }
 
@@ -40,7 +46,7 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
         this.owner = owner;
     }
 
-    /** Makes a call without starting it. */
+    /** Creates a call without starting it. */
     static PublishCall create(Connection connection, Owner owner) {
         return new PublishCall(
                 connection
@@ -51,7 +57,10 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
                 owner);
     }
 
-    /** Starts the call, which the owner must know by then: without a connection it ends before this returns. */
+    /**
+     * Starts the call. The owner must already have stored the call, because without a connection {@link Owner#ended}
+     * runs before this method returns.
+     */
     void start(PublishStreamInit init) {
         call.start(this, new Metadata());
         call.request(ANSWERS_MAX);

@@ -3,11 +3,11 @@ package io.mq.client;
 import io.mq.proto.PublishStreamRequest;
 
 /**
- * What a producer sends: the stream's first message, or a batch.
+ * One request on a publish stream: either the initial request or a batch.
  *
- * @param init the first message, or null
- * @param batch to send, or null
- * @param durability the number of the least that the result may promise; 0 for the server's choice
+ * @param init the initial request, or null for a batch
+ * @param batch the batch to send, or null for the initial request
+ * @param durability the protobuf number of the minimum durability, or 0 to let the server choose
  */
 record PublishFrame(PublishStreamRequest init, long frameId, int partition, PendingBatch batch, int durability) {
 

@@ -2,15 +2,18 @@ package io.mq.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The future of one message. It is also that message's callback, which saves an object per message. */
+/** The future for one sent message. It also serves as the message's callback, which saves an allocation per message. */
 final class PublishFuture extends CallbackFuture<Published> implements SendCallback {
 
-    /** Written before {@link #outcome} and read after it, so that no outcome is paired with an older index. */
+    /**
+     * The message's index in its batch. It is written before the volatile {@link #outcome} and read after it, so a
+     * reader never combines a new outcome with an old index.
+     */
     private int index;
 
     private volatile CompletableFuture<PendingBatch.Outcome> outcome;
 
-    /** The message is now part of a batch: first when it is sent, and again whenever that batch is split. */
+    /** Links this future to its batch. Called when the message is sent, and again whenever its batch is split. */
     void placeIn(CompletableFuture<PendingBatch.Outcome> batchOutcome, int indexInBatch) {
         index = indexInBatch;
         outcome = batchOutcome;

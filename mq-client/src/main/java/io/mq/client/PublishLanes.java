@@ -7,14 +7,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A producer's pipelines: one for each shard that its topic lies in, to the node that leads it. The first shard's is
- * always there, and its streams tell where the partitions lie.
+ * Manages a producer's pipelines, one to the leader of each shard that holds partitions of the topic. The pipeline for
+ * shard 0 always exists, and its stream provides the first mapping of partitions to shards.
  *
- * <p>Confined to the loop, but for {@link #start}, {@link #senders}, {@link #wake}, {@link #flush} and the sizes.
+ * <p>Confined to the event loop, except for {@link #start}, {@link #senders}, {@link #wake}, {@link #flush} and the
+ * size getters.
  */
 final class PublishLanes implements PublishPipeline.Owner {
 
-    /** The golden ratio's fraction of 2^64: sums of it are spread evenly. */
+    /** 2^64 divided by the golden ratio. Its multiples are evenly distributed over the 64-bit range. */
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
     private final ProducerConfig config;
@@ -24,13 +25,13 @@ final class PublishLanes implements PublishPipeline.Owner {
     private final BuilderPool builders;
     private final PublishPipeline first;
 
-    /** Each by its shard. */
+    /** The pipelines by shard number. */
     private final Map<Integer, PublishPipeline> pipelines = new TreeMap<>();
 
     private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], List.of());
     private boolean isClosed;
 
-    /** Senders and pipelines of each partition, and all pipelines. */
+    /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
     private record Layout(PartitionSender[] senders, PublishPipeline[] ways, List<PublishPipeline> pipelines) {}
 
     PublishLanes(
@@ -49,8 +50,9 @@ final class PublishLanes implements PublishPipeline.Owner {
     }
 
     /**
-     * The producer id that a pipeline uses, since streams of one id end each other. Always the same for a producer and
-     * a shard; the mixing is that of Steele, Lea, Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014.
+     * Derives the producer id for one shard's pipeline. Each pipeline needs its own id, because streams with the same
+     * id fence each other. The result is deterministic. The mixing function is from Steele, Lea and Flood, "Fast
+     * splittable pseudorandom number generators", OOPSLA 2014.
      */
     static long idIn(long producerId, int shard) {
         if (producerId == 0 || shard == 0) {
@@ -63,7 +65,7 @@ final class PublishLanes implements PublishPipeline.Owner {
         return z == 0 ? GOLDEN : z;
     }
 
-    /** @return completes when the first stream is open; fails if none is within the deadline */
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
     CompletableFuture<Void> start() {
         return first.start();
     }
@@ -97,29 +99,29 @@ final class PublishLanes implements PublishPipeline.Owner {
         shutDown(why);
     }
 
-    // ---- any thread
+    // ---- thread-safe methods
 
-    /** One for each partition; more when the topic gets more. */
+    /** Returns the senders, indexed by partition. The array is replaced when the topic gains partitions. */
     PartitionSender[] senders() {
         return layout.senders;
     }
 
-    /** Tells that a partition without messages has some. */
+    /** Notifies the event loop that the partition has messages to send. */
     void wake(PartitionSender sender) {
         layout.ways[sender.partition()].wake(sender);
     }
 
-    /** The size up to which messages gather in a batch. */
+    /** Returns the size at which a batch counts as full. */
     int batchBytesMax() {
         return first.batchBytesMax();
     }
 
-    /** The largest batch that the server takes. */
+    /** Returns the size of the largest batch that the server accepts. */
     int serverBatchBytesMax() {
         return first.serverBatchBytesMax();
     }
 
-    /** Whether the calling thread is running one of the producer's callbacks. */
+    /** Returns whether the calling thread is running one of the producer's callbacks. */
     boolean isInCallback() {
         return layout.pipelines.stream().anyMatch(PublishPipeline::isInCallback);
     }
@@ -128,19 +130,21 @@ final class PublishLanes implements PublishPipeline.Owner {
         return connection.loop().isCurrent();
     }
 
-    /** @return completes when everything that was sent before is stored or given up */
+    /** Returns a future that completes when all previously sent messages have been stored or have failed. */
     CompletableFuture<Void> flush() {
         return CompletableFuture.allOf(
                 layout.pipelines.stream().map(PublishPipeline::flush).toArray(CompletableFuture[]::new));
     }
 
-    /** Takes no more messages, gives up those that are not stored, and ends the streams. */
+    /**
+     * Stops accepting messages, fails all pending messages, and closes the streams. Must be called on the event loop.
+     */
     void shutDown(MqException why) {
         isClosed = true;
         pipelines.values().forEach(pipeline -> pipeline.shutDown(why));
     }
 
-    /** Runs {@link #shutDown} on the loop. Safe for use by any thread. */
+    /** Runs {@link #shutDown} on the event loop. Thread-safe. */
     void shutDownSoon(MqException why) {
         connection.loop().execute(() -> shutDown(why));
     }

@@ -6,7 +6,10 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishStreamResponse;
 import java.io.InputStream;
 
-/** {@code PublishStream} as this client calls it: batches go out as the bytes that they are. */
+/**
+ * The gRPC method descriptor for {@code PublishStream}. Its marshaller writes batches as raw bytes, without building
+ * protobuf objects.
+ */
 final class PublishMethod {
 
     static final MethodDescriptor<PublishFrame, PublishStreamResponse> DESCRIPTOR =

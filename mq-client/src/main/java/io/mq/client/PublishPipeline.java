@@ -12,21 +12,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Brings the batches of all partitions to the server, each partition in its turn and within the server's window, and
- * sends again what was not stored.
+ * Sends a producer's batches to the leader of one shard, and retries those that were not stored. Partitions are served
+ * round-robin, within the server's flow control window.
  *
- * <p>Confined to the loop, but for {@link #start}, {@link #wake}, {@link #flush}, {@link #senders} and {@link
- * #batchBytesMax}.
+ * <p>Confined to the event loop, except for {@link #start}, {@link #wake}, {@link #flush}, {@link #senders} and
+ * {@link #batchBytesMax}.
  */
 final class PublishPipeline implements PublishSession.Owner {
 
-    /** The producer that the pipeline belongs to; called on the loop. */
+    /** Receives the pipeline's events on the event loop. */
     interface Owner {
 
-        /** A stream is open, with the latest description of the topic. */
+        /** Called when a stream has opened. {@code ready} contains the topic's current partitions and limits. */
         void opened(PublishStreamReady ready);
 
-        /** The stream has ended for good: call {@link #shutDown}. */
+        /** Called after a fatal error. The owner must then call {@link #shutDown}. */
         void ended(MqException why);
     }
 
@@ -41,10 +41,10 @@ final class PublishPipeline implements PublishSession.Owner {
     private final SenderLine line = new SenderLine();
     private final FramesInFlight frames = new FramesInFlight();
 
-    /** The pauses before a frame is sent again on an open stream. */
+    /** The backoff for resending a failed frame on the same stream. */
     private final Backoff retry;
 
-    /** One for each partition; more when the topic gets more. */
+    /** The senders, indexed by partition. The array is replaced when the topic gains partitions. */
     private volatile PartitionSender[] senders = {};
 
     private volatile int batchBytesMax;
@@ -53,9 +53,10 @@ final class PublishPipeline implements PublishSession.Owner {
     private boolean closed;
 
     /**
-     * @param producerId which no other pipeline uses
-     * @param shard whose partitions it serves
-     * @param connection to that shard's leader
+     * Creates the pipeline for one shard.
+     *
+     * @param producerId a producer id that no other pipeline uses, or 0 if the producer is not idempotent
+     * @param connection a connection that routes calls to the shard's leader
      */
     PublishPipeline(
             ProducerConfig config,
@@ -78,7 +79,7 @@ final class PublishPipeline implements PublishSession.Owner {
         this.retry = connection.backoff();
     }
 
-    /** @return completes when the first stream is open; fails if none is within the deadline */
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
     CompletableFuture<Void> start() {
         connection.loop().execute(() -> {
             expiry = connection.loop().every(expiryInterval(), this::expire);
@@ -97,12 +98,12 @@ final class PublishPipeline implements PublishSession.Owner {
         return senders;
     }
 
-    /** The size up to which messages gather in a batch. */
+    /** Returns the size at which a batch counts as full. */
     int batchBytesMax() {
         return Math.min(batchBytesMax, config.batchBytesMax());
     }
 
-    /** The largest batch that the server takes. */
+    /** Returns the size of the largest batch that the server accepts. */
     int serverBatchBytesMax() {
         return batchBytesMax;
     }
@@ -127,7 +128,7 @@ final class PublishPipeline implements PublishSession.Owner {
         pump();
     }
 
-    /** Makes senders up to this number of partitions, also for those that another pipeline serves. */
+    /** Adds senders until there is one for every partition of the topic, including the partitions in other shards. */
     void growTo(int partitions) {
         List<PartitionSender> grown = new ArrayList<>(List.of(senders));
         for (int partition = grown.size(); partition < partitions; partition++) {
@@ -151,7 +152,7 @@ final class PublishPipeline implements PublishSession.Owner {
 
     // ---- sending
 
-    /** Tells that a partition without messages has some. Safe for use by any thread. */
+    /** Notifies the event loop that the partition has messages to send. Thread-safe. */
     void wake(PartitionSender sender) {
         if (line.wake(sender)) {
             connection.loop().later(this::takeWoken);
@@ -235,12 +236,13 @@ final class PublishPipeline implements PublishSession.Owner {
         if (why.reason().equals(Reasons.PRODUCER_FENCED)) {
             owner.ended(why);
         } else if (why.isOutcomeUnknown() && config.idempotent()) {
-            // The batch keeps its number: only a new stream's start tells whether it was stored.
+            // Keep the batch's sequence number. Opening a new stream is the only way to learn whether the batch was
+            // stored.
             session.restart("the server does not know whether a frame will be stored");
         } else if (why.isRetryable() || why.reason().equals(Reasons.SEQUENCE_GAP)) {
             sender.failedForNow(batch, why);
         } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.count() > 1 && !batch.knownStored) {
-            // One of its messages is refused. Halving finds it, so that the others are stored.
+            // At least one message is invalid. Split the batch to isolate it, so that the other messages are stored.
             sender.refused(batch, batch.split(builders), why);
         } else {
             sender.failedForGood(batch, why);
@@ -255,7 +257,8 @@ final class PublishPipeline implements PublishSession.Owner {
         if (sender.isToRewind()) {
             MqException why = sender.rewind();
             if (why.reason().equals(Reasons.SEQUENCE_GAP)) {
-                // No earlier batch has failed, so only a new stream tells which number the server expects.
+                // No earlier failure explains the gap, so open a new stream to learn which sequence number the server
+                // expects.
                 session.restart("the server is at another sequence than this producer");
                 return;
             }
@@ -276,9 +279,9 @@ final class PublishPipeline implements PublishSession.Owner {
         });
     }
 
-    // ---- the end of messages
+    // ---- timeouts, flush and shutdown
 
-    /** Gives up messages that were not confirmed within the delivery timeout. */
+    /** Fails the messages that were not acknowledged within the delivery timeout. */
     private void expire() {
         long before = System.nanoTime() - config.deliveryTimeout().toNanos();
         boolean uncertain = false;
@@ -303,7 +306,7 @@ final class PublishPipeline implements PublishSession.Owner {
         }
     }
 
-    /** @return completes when everything that was sent before is stored or given up */
+    /** Returns a future that completes when all previously sent messages have been stored or have failed. */
     CompletableFuture<Void> flush() {
         CompletableFuture<Void> flushed = new CompletableFuture<>();
         connection.loop().later(() -> {
@@ -316,7 +319,7 @@ final class PublishPipeline implements PublishSession.Owner {
         return flushed;
     }
 
-    /** Takes no more messages, gives up those that are not stored, and ends the stream. */
+    /** Stops accepting messages, fails all pending messages, and closes the stream. */
     void shutDown(MqException why) {
         if (closed) {
             return;
@@ -333,7 +336,7 @@ final class PublishPipeline implements PublishSession.Owner {
         session.close(why, frames.isEmpty());
     }
 
-    /** Whether the calling thread is running a callback of this pipeline. Safe for use by any thread. */
+    /** Returns whether the calling thread is running one of this pipeline's send callbacks. Thread-safe. */
     boolean isInCallback() {
         return reports.isCurrent();
     }

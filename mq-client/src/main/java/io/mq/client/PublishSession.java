@@ -7,27 +7,27 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A producer's side of the conversation with the server, over one stream after the other.
+ * The client side of the {@code PublishStream} protocol for one pipeline, across reconnects.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class PublishSession implements PublishCall.Owner, LastingStream.Owner<PublishCall> {
 
-    /** The pipeline that the session belongs to; called on the loop. */
+    /** Receives the session's events on the event loop. */
     interface Owner {
 
-        /** A stream is open. The server stores nothing more that came on earlier ones. */
+        /** Called when a stream has opened. From now on, the server stores no more batches from earlier streams. */
         void opened(PublishStreamReady ready);
 
         void result(FrameResult result);
 
-        /** The stream takes more. */
+        /** Called when the stream can accept more frames. */
         void ready();
 
-        /** The stream was lost with the answers that were still to come. Another one follows. */
+        /** Called when the stream is lost. Its outstanding results will never arrive, and a new stream will follow. */
         void interrupted();
 
-        /** The stream has ended for good: another one would end for the same reason. */
+        /** Called when the stream has failed with an error that reconnecting cannot fix. */
         void ended(MqException why);
     }
 
@@ -37,7 +37,12 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
     private final Owner owner;
     private final LastingStream<PublishCall> stream;
 
-    /** @param lives of that producer id; unused for 0, which stands for no id */
+    /**
+     * Creates a session without opening a stream.
+     *
+     * @param lives the epoch state of the producer id; unused if the id is 0, which means that the producer is not
+     *     idempotent
+     */
     PublishSession(String topic, long producerId, ProducerLives lives, int shard, Connection connection, Owner owner) {
         this.init = PublishStreamInit.newBuilder()
                 .setTopic(topic)
@@ -50,7 +55,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
         this.stream = new LastingStream<>(connection, this);
     }
 
-    /** Completes when the first stream is open, or fails. Safe for use by any thread. */
+    /** Returns a future that completes when the first stream opens, and fails if none opens. Thread-safe. */
     CompletableFuture<Void> firstOutcome() {
         return stream.firstOutcome();
     }
@@ -114,7 +119,10 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
         }
     }
 
-    /** Opens another stream. Its start ends whatever is in flight, and tells what the server has stored. */
+    /**
+     * Replaces the stream. Opening the new stream fences the frames still in flight, and reveals which of them were
+     * stored.
+     */
     void restart(String why) {
         stream.restart(why);
     }
@@ -131,7 +139,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
         stream.present().send(frame);
     }
 
-    /** Runs the task after this time, unless the present stream has ended by then. */
+    /** Runs the task after the delay, unless the current stream has ended by then. */
     void whileStreaming(Duration delay, Runnable task) {
         PublishCall present = stream.present();
         ClientLoop.Timer unused = connection.loop().after(delay, () -> {
@@ -142,9 +150,9 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
     }
 
     /**
-     * Opens no more streams and ends the present one.
+     * Ends the current stream and stops reconnecting.
      *
-     * @param inOrder whether no frame waits for its answer
+     * @param inOrder true if no frames are in flight, so that the stream can be closed gracefully
      */
     void close(MqException why, boolean inOrder) {
         stream.close(why, inOrder);

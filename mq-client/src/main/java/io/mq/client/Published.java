@@ -3,10 +3,12 @@ package io.mq.client;
 import java.util.Optional;
 
 /**
- * Where a message was stored.
+ * The result of a successful send.
  *
- * @param durability what it survives by now; of a duplicate the server does not say
- * @param duplicate whether the server had stored it before this answer was sent: an earlier answer was lost on its way.
- *     The message is stored once all the same.
+ * @param partition the partition in which the message is stored
+ * @param offset the message's offset in that partition
+ * @param durability the durability that the message had reached when it was acknowledged; empty for a duplicate
+ * @param duplicate true if an earlier attempt had already stored the message and its response was lost. The message is
+ *     still stored only once.
  */
 public record Published(int partition, long offset, Optional<Durability> durability, boolean duplicate) {}

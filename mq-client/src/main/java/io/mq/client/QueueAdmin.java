@@ -15,10 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The messages of one queue group in one topic. Futures complete as those of {@link Admin} do. A selection has 1 to 1000
- * messages, of which those in a state that does not fit are left as they are.
+ * Inspects and manages the messages of one queue group in one topic. Obtain an instance from {@link Admin#queue}.
+ * Futures complete in the same way as those of {@link Admin}.
  *
- * <p>Safe for use by any thread.
+ * <p>A {@code selection} argument must name 1 to 1,000 messages. Selected messages in a state to which the operation
+ * does not apply are left unchanged.
+ *
+ * <p>Thread-safe.
  */
 public final class QueueAdmin {
 
@@ -32,7 +35,7 @@ public final class QueueAdmin {
         this.group = group;
     }
 
-    /** How many messages are in each state; empty where the group has not read the topic as a queue. */
+    /** Returns the number of messages in each state, or empty if the group has not read the topic as a queue group. */
     public CompletableFuture<Optional<QueueFigures>> figures() {
         return new Admin(connection)
                 .describeGroup(group)
@@ -42,16 +45,19 @@ public final class QueueAdmin {
     }
 
     /**
-     * Lists messages by partition and offset.
+     * Lists the messages in one state, sorted by partition and offset.
      *
-     * @param state leased, delayed, blocked, parked or dead
-     * @param pageToken of the page before; empty for the first one
+     * @param state {@code LEASED}, {@code DELAYED}, {@code BLOCKED}, {@code PARKED} or {@code DEAD}
+     * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
      */
     public CompletableFuture<Page<QueuedMessage>> list(DeliveryState state, String pageToken) {
         return search(state, "", pageToken);
     }
 
-    /** Lists those with a text in payload, key, a header or the reason. A page may be empty and have another after it. */
+    /**
+     * Like {@link #list}, but returns only messages whose payload, key, headers or failure reason contain the text. A
+     * page may be empty even though more pages follow.
+     */
     public CompletableFuture<Page<QueuedMessage>> search(DeliveryState state, String text, String pageToken) {
         ListQueuedMessagesRequest request = ListQueuedMessagesRequest.newBuilder()
                 .setTopic(topic)
@@ -66,9 +72,10 @@ public final class QueueAdmin {
     }
 
     /**
-     * Gives a dead or parked message another payload, for this group alone.
+     * Replaces the payload of a dead or parked message, and sets headers on it. Other groups still see the original
+     * message.
      *
-     * @param headers in the place of those of the same names
+     * @param headers the headers to set, which replace existing headers with the same names
      */
     public CompletableFuture<QueuedMessage> edit(MessagePlace place, byte[] payload, Map<String, String> headers) {
         return edit(
@@ -78,7 +85,7 @@ public final class QueueAdmin {
                         .putAllHeaders(headers));
     }
 
-    /** The same for headers alone. */
+    /** Like {@link #edit(MessagePlace, byte[], Map)}, but leaves the payload unchanged. */
     public CompletableFuture<QueuedMessage> edit(MessagePlace place, Map<String, String> headers) {
         return edit(place, EditMessageRequest.newBuilder().putAllHeaders(headers));
     }
@@ -92,12 +99,15 @@ public final class QueueAdmin {
                 .thenApply(QueuedMessage::of);
     }
 
-    /** Makes parked and delayed messages ready, and answers how many. */
+    /** Makes the selected parked and delayed messages ready for delivery. Returns the number of messages changed. */
     public CompletableFuture<Integer> free(List<MessagePlace> selection) {
         return change(MessageQueueServiceGrpc.getFreeMessagesMethod(), selection);
     }
 
-    /** Gives up parked, delayed, blocked and dead messages, and answers how many. */
+    /**
+     * Discards the selected parked, delayed, blocked and dead messages for this group. Returns the number of messages
+     * changed.
+     */
     public CompletableFuture<Integer> skip(List<MessagePlace> selection) {
         return change(MessageQueueServiceGrpc.getSkipMessagesMethod(), selection);
     }
@@ -111,18 +121,19 @@ public final class QueueAdmin {
     }
 
     /**
-     * Starts a job that hands the group all again that is dead or parked at this moment, or adds to one that has not ended.
+     * Starts a redrive: a background job that redelivers all currently dead or parked messages to the group. If an
+     * unfinished redrive exists, the messages are added to it.
      *
-     * @param perSecond messages of all partitions together; 0 for 1000
+     * @param perSecond the rate in messages per second, for all partitions together; 0 for the default of 1,000
      */
     public CompletableFuture<RedriveProgress> redriveAll(int perSecond) {
         return send(job(Action.START).setPerSecond(perSecond));
     }
 
     /**
-     * As {@link #redriveAll}, for some messages.
+     * Like {@link #redriveAll}, but redelivers only the selected messages.
      *
-     * @throws IllegalArgumentException for an empty selection, which the server would take for all
+     * @throws IllegalArgumentException if the selection is empty
      */
     public CompletableFuture<RedriveProgress> redrive(List<MessagePlace> selection, int perSecond) {
         Arguments.require(!selection.isEmpty(), "the selection is empty; name 1 to 1000 messages, or call redriveAll");
@@ -135,7 +146,7 @@ public final class QueueAdmin {
         return send(job(Action.SHOW));
     }
 
-    /** Halts the job until it is resumed. */
+    /** Pauses the redrive until {@link #resumeRedrive} is called. */
     public CompletableFuture<RedriveProgress> stopRedrive() {
         return send(job(Action.STOP));
     }
@@ -144,7 +155,7 @@ public final class QueueAdmin {
         return send(job(Action.RESUME));
     }
 
-    /** Ends the job: what it has not handed over stays dead or parked. */
+    /** Cancels the redrive. Messages that it has not reached yet stay dead or parked. */
     public CompletableFuture<RedriveProgress> cancelRedrive() {
         return send(job(Action.CANCEL));
     }

@@ -3,12 +3,15 @@ package io.mq.client;
 import java.time.Duration;
 
 /**
- * A queue group's messages in one topic. {@code acknowledged}, {@code filtered}, {@code expired} and {@code removed} count
- * from the group's beginning.
+ * The statistics of a queue group in one topic. The counts from {@code ready} to {@code dead} give the number of
+ * messages that are currently in each {@link DeliveryState}. The counts {@code acknowledged}, {@code filtered},
+ * {@code expired} and {@code removed} are totals since the group was created.
  *
- * @param ready beyond the first 1000 of a partition, also those that will turn out to be filtered, expired or blocked
- * @param oldestAge of the oldest message that is neither done nor dead
- * @param stateBytes what the group's state takes of each node's heap
+ * @param ready the number of messages that wait for delivery. Beyond the first 1,000 per partition, this includes
+ *     messages that will turn out to be filtered, expired or blocked.
+ * @param oldestAge the age of the oldest message that is neither done nor dead
+ * @param stateBytes the heap that the group's state uses on each node, in bytes
+ * @param redrive the progress of the current or last redrive
  */
 public record QueueFigures(
         String topic,

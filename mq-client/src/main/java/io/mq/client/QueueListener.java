@@ -1,14 +1,19 @@
 package io.mq.client;
 
-/** Works on the messages of a queue group, and settles each by how it returns. */
+/**
+ * Processes the messages of a {@link QueueWorker}. Returning normally acknowledges a message, and throwing an exception
+ * settles it in another way.
+ */
 @FunctionalInterface
 public interface QueueListener {
 
     /**
-     * Returning acknowledges the message. Runs on a thread of the worker's own, and may block.
+     * Processes one message. Returning normally acknowledges it. This method runs on the worker's own threads and may
+     * block.
      *
-     * @throws SettleException to nack with a delay, reject, park or release
-     * @throws Exception any other is a nack with its text: the message comes again after the group's backoff
+     * @throws SettleException to nack, reject, park or release the message
+     * @throws Exception any other exception nacks the message, with the exception's text as the reason. The message is
+     *     retried after the group's backoff.
      */
     void onMessage(LeasedMessage message) throws Exception;
 }

@@ -7,17 +7,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member of a queue group: hands single messages to a {@link QueueListener} and settles each by how that returns.
+ * A member of a queue group. It passes each leased message to a {@link QueueListener}, and settles the message
+ * according to the listener's outcome. Start a worker with {@link MqClient#worker}.
  *
- * <p><b>Guarantee.</b> At least once. A message whose ack is confirmed never comes again. Messages of one key are worked on
- * one after the other, and where one is not acknowledged the later ones go back to the server without an attempt. All
- * leases are renewed for as long as the work takes.
+ * <p><b>Delivery.</b> Delivery is at least once. A message whose ack was confirmed is never redelivered. Messages with
+ * the same key are processed sequentially. If one of them is not acknowledged, the later ones return to the server
+ * without using up an attempt. The worker renews its leases for as long as processing takes.
  *
- * <p><b>Threads.</b> Safe for use by any thread. The listener runs on daemon threads of the worker's own.
+ * <p><b>Threads.</b> Thread-safe. The listener runs on the worker's own daemon threads.
  *
- * <p><b>Failure.</b> Lost connections are made anew for as long as it takes. Work that was begun goes on meanwhile and is
- * settled afterwards; no other message is begun before its lease is renewed. What cannot be cured that way, such as a deleted
- * topic, fails {@link #ended}.
+ * <p><b>Failure.</b> The worker reconnects indefinitely. Running listeners continue during a disconnect, and their
+ * messages are settled after the reconnect. Prefetched messages start only after their leases are renewed. A fatal
+ * error, such as the deletion of the topic, stops the worker and fails {@link #ended}.
  */
 public final class QueueWorker implements AutoCloseable {
 
@@ -42,21 +43,26 @@ public final class QueueWorker implements AutoCloseable {
         return new QueueWorker(session, connection.deadline());
     }
 
-    /** Completes when the worker is closed; fails with an {@link MqException} where the server has ended it for good. */
+    /**
+     * Returns a future that completes when the worker has been closed, or fails with an {@link MqException} after a
+     * fatal error.
+     */
     public CompletableFuture<Void> ended() {
         return session.end().copy();
     }
 
-    /** {@link #close(Duration)} with 30 s. */
+    /** Calls {@link #close(Duration)} with a timeout of 30 seconds. */
     @Override
     public void close() {
         close(CLOSE_TIMEOUT);
     }
 
     /**
-     * Releases what was not begun, and waits until what is running is finished and settled. Listeners that take longer are
-     * interrupted, and their messages lose an attempt. Called by one of this worker's listeners, it does not wait. May be
-     * called twice.
+     * Releases the messages that have not started, and waits up to {@code atMost} for the running messages to be
+     * finished and settled. Listeners that are still running are then interrupted, and their messages lose an attempt.
+     *
+     * <p>If called from one of this worker's listeners, the method returns without waiting. Calling it again is
+     * harmless.
      */
     public void close(Duration atMost) {
         session.finish(atMost);
@@ -66,7 +72,7 @@ public final class QueueWorker implements AutoCloseable {
         CountDownLatch over = new CountDownLatch(1);
         CompletableFuture<Void> unused = session.end().whenComplete((nothing, failure) -> over.countDown());
         try {
-            // The session ends by its own timer; only callbacks of the application can take longer.
+            // The session has its own shutdown timer, so this wait times out only if an application callback blocks.
             boolean unusedInTime = over.await(atMost.plus(deadline).toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

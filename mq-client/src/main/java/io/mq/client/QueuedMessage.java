@@ -4,10 +4,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A message that a queue group is not done with.
+ * A message that a queue group has not finished with, as returned by {@link QueueAdmin}.
  *
- * @param timestamp when it joined its topic
- * @param original of an edited message, while the topic or its dead letters keep it
+ * @param place the message's partition and offset
+ * @param timestamp the time at which the message was appended to its topic
+ * @param content the current content, including any edits
+ * @param explanation the message's state and the reason for it
+ * @param original the content before any edit. Present only for an edited message whose original is still stored.
  */
 public record QueuedMessage(
         MessagePlace place,

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Partitions that may have messages to hand out, each once, in the order of their turns.
+ * A round-robin queue of the partitions that may have messages to deliver. Each partition is queued at most once.
  *
  * <p>Guarded by the {@link ConsumerLock}.
  */
@@ -12,7 +12,7 @@ final class ReadyLine {
 
     private final Queue<AssignedPartition> line = new ArrayDeque<>();
 
-    /** Puts a partition at the end of the line, if it has messages and is not there already. */
+    /** Adds the partition to the end of the queue, if it has messages and is not queued already. */
     void enter(AssignedPartition partition) {
         if (!partition.inLine && partition.hasMessages()) {
             partition.inLine = true;
@@ -20,7 +20,7 @@ final class ReadyLine {
         }
     }
 
-    /** Takes out the partition whose turn it is; or null. */
+    /** Removes and returns the next partition, or returns null if the queue is empty. */
     AssignedPartition poll() {
         AssignedPartition next = line.poll();
         if (next != null) {

@@ -1,21 +1,21 @@
 package io.mq.client;
 
-/** Reasons of the server that make this client do something of its own. All are in {@code docs/reference/errors.md}. */
+/** The server's error reasons that the client handles specially. {@code docs/reference/errors.md} lists all reasons. */
 final class Reasons {
 
-    /** Something in the batch is not as it must be. */
+    /** The batch or one of its records is invalid. */
     static final String INVALID_BATCH = "INVALID_BATCH";
 
-    /** Another stream of the same producer was opened. */
+    /** A newer stream with the same producer id was opened. */
     static final String PRODUCER_FENCED = "PRODUCER_FENCED";
 
-    /** Another stream of a consumer of the same name was opened. */
+    /** A newer stream with the same consumer id was opened. */
     static final String MEMBER_FENCED = "MEMBER_FENCED";
 
-    /** The batch before is not stored. */
+    /** The batch's sequence number is not the next one that the server expects. */
     static final String SEQUENCE_GAP = "SEQUENCE_GAP";
 
-    /** The subscription ended because it took nothing for too long. */
+    /** The server ended the subscription because the consumer accepted no messages for too long. */
     static final String SUBSCRIBER_STALLED = "SUBSCRIBER_STALLED";
 
     private Reasons() {}

@@ -1,23 +1,24 @@
 package io.mq.client;
 
 /**
- * Is told which partitions a consumer reads. Runs on the thread that polls, or on the client's callback executor where the
- * consumer has a listener; never at the same time as other callbacks of the same consumer about the same partition.
+ * Is notified when a {@link Consumer} gains or loses partitions. The methods run on the polling thread, or on a
+ * callback thread if the consumer has a {@link MessageListener}. They never run concurrently with another callback of
+ * the same consumer for the same partition.
  */
 public interface RebalanceListener {
 
-    /** The consumer reads this partition from now on; nothing of it has been handed out. */
+    /** Called when the partition is assigned to this consumer, before any of its messages are delivered. */
     default void assigned(TopicPartition partition) {}
 
     /**
-     * The partition goes to another consumer when this has returned. What was handed out may still be committed here,
-     * with {@link Consumer#commitSync}; an automatic commit follows by itself.
+     * Called before the partition moves to another consumer. This method can still commit delivered messages with
+     * {@link Consumer#commitSync}. If automatic commits are enabled, the consumer commits after this method returns.
      */
     default void revoked(TopicPartition partition) {}
 
     /**
-     * The partition has gone to another consumer, or begins anew, before this one could commit: what it has handed out
-     * and not committed is delivered again.
+     * Called when the consumer has lost the partition without a chance to commit, for example during a disconnect.
+     * Uncommitted messages will be redelivered, to another consumer or to this one after a new assignment.
      */
     default void lost(TopicPartition partition) {}
 }

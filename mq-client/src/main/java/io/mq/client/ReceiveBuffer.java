@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Messages from their arrival until the application takes them: the loop puts in, the application's threads take out,
- * each partition in its turn.
+ * Buffers received batches until the application takes them. The event loop adds batches, and the application's threads
+ * take them from the partitions in round-robin order.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ReceiveBuffer {
 
@@ -27,9 +27,13 @@ final class ReceiveBuffer {
         this.line = line;
     }
 
-    // ---- in
+    // ---- receiving
 
-    /** @param credit of the stream that has brought them */
+    /**
+     * Buffers the batches, or drops them if they are stale or their partition cannot accept more.
+     *
+     * @param credit the credit counter of the stream on which the batches arrived
+     */
     void receive(ReceivedBatches batches, TakenCredit credit) {
         lock.change(() -> {
             AssignedPartition present = assignments.assigned(batches.partition());
@@ -51,15 +55,18 @@ final class ReceiveBuffer {
     }
 
     /**
-     * Returns the assignment that the batch belongs to: a new one where the server has gone back because the group was
-     * moved.
+     * Returns the assignment to which batches starting at {@code fromOffset} belong. If that offset shows that a seek
+     * has taken effect, replaces the assignment with a new one.
      */
     private AssignedPartition atItsPlace(AssignedPartition partition, long fromOffset) {
         boolean isMoved = partition.soughtAway ? fromOffset == partition.position : fromOffset < partition.expected;
         return isMoved ? assignments.move(partition, fromOffset) : partition;
     }
 
-    /** Paused partitions may not take all the credit from the others. */
+    /**
+     * Returns whether the batches must be dropped, and records the resulting gap. They are dropped if the partition
+     * already has a gap, or if paused partitions would hold too much of the stream's credit.
+     */
     private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
         boolean isTooMuch = partition.hasHole
                 || (partition.paused && !mayPausedKeep(partition.credit, batches.messages(), batches.bytes()));
@@ -67,7 +74,9 @@ final class ReceiveBuffer {
         return isTooMuch;
     }
 
-    /** Whether the paused partitions of a stream may keep what they have, and so much more. */
+    /**
+     * Returns whether a stream's paused partitions may keep their buffered batches plus the given additional amount.
+     */
     private boolean mayPausedKeep(TakenCredit credit, long moreMessages, long moreBytes) {
         List<AssignedPartition> paused =
                 sharing(credit).filter(partition -> partition.paused).toList();
@@ -86,7 +95,10 @@ final class ReceiveBuffer {
         return assignments.all().stream().filter(partition -> partition.credit == credit);
     }
 
-    /** Drops what partitions had received before they were paused, where others of this one's stream need the credit. */
+    /**
+     * Drops the buffered batches of paused partitions, if active partitions on the same stream as {@code name} need the
+     * credit.
+     */
     void makeRoomBeside(TopicPartition name) {
         lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
     }
@@ -103,13 +115,13 @@ final class ReceiveBuffer {
                 });
     }
 
-    // ---- out
+    // ---- delivering
 
     /**
-     * Takes the next messages of the next partition that has some, at the most so many; a batch or a part of it.
+     * Takes up to {@code messagesMax} messages from one batch of the next partition that has messages.
      *
-     * @return null where there are none
-     * @throws MqException where the bytes are not what was stored
+     * @return the messages, or null if no partition has any
+     * @throws MqException if the batch fails its checksum
      */
     ConsumedBatch take(int messagesMax) {
         AssignedPartition next = lock.get(line::poll);
@@ -125,19 +137,23 @@ final class ReceiveBuffer {
         return null;
     }
 
-    /** A batch that is about to be handed out: opened before, or as it was received. */
+    /**
+     * The next batch to deliver. Either {@code opened} is set, for a partly delivered batch, or {@code received}, for a
+     * new one.
+     */
     private record Next(ConsumedBatch opened, RecordBatch received, long position) {}
 
     /**
-     * Takes the next messages of this partition; by one thread at a time.
+     * Takes up to {@code messagesMax} messages from this partition's next batch. Only one thread at a time may call
+     * this method for a partition.
      *
-     * @return null where there are none
-     * @throws MqException where the bytes are not what was stored
+     * @return the messages, or null if the partition has none
+     * @throws MqException if the batch fails its checksum
      */
     ConsumedBatch take(AssignedPartition partition, int messagesMax) {
         Next next = lock.get(() -> next(partition));
         while (next != null) {
-            // Outside the lock: to check and to restore it takes a while, and the loop has more to put in.
+            // Verify and decompress outside the lock, so that the event loop can keep adding batches.
             ConsumedBatch opened = next.opened() == null ? open(partition, next) : next.opened();
             ConsumedBatch taken = opened == null ? null : lock.get(() -> handOut(partition, opened, messagesMax));
             if (taken != null) {
@@ -157,7 +173,7 @@ final class ReceiveBuffer {
             partition.receivedBytes -= received.sizeInBytes();
             partition.receivedMessages -= received.count();
             partition.credit.take(received);
-            // Batches that end below the position were handed out before the stream broke.
+            // Skip batches that end below the position. They were already delivered before a reconnect.
             if (received.nextOffset() > partition.position) {
                 return new Next(null, received, partition.position);
             }
@@ -165,12 +181,12 @@ final class ReceiveBuffer {
         return null;
     }
 
-    /** @return null where it holds no messages, and is passed over */
+    /** Verifies and decompresses a batch. If its records are malformed, skips the batch and returns null. */
     private ConsumedBatch open(AssignedPartition partition, Next next) {
         try {
             return ConsumedBatch.open(partition.partition, next.received(), next.position());
         } catch (MqException e) {
-            // What comes behind it must not be handed out before it.
+            // Drop the later batches too, so that they are not delivered before this batch has been fetched again.
             lock.run(() -> {
                 partition.credit.takeInVain(partition);
                 partition.hasHole = true;

@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An {@code mq.Batches} whose batches are the bytes that were received, frame included, and not looked into yet.
+ * A received {@code mq.Batches} message. Its batches are views of the received bytes, and have not been verified or
+ * decoded yet.
  *
- * @param fromOffset the first batch may hold records below it, which are to be passed over
+ * @param fromOffset the first offset to deliver. The first batch may contain earlier records, which must be skipped.
  */
 record ReceivedBatches(TopicPartition partition, long generation, long fromOffset, List<RecordBatch> batches) {
 
@@ -23,9 +24,9 @@ record ReceivedBatches(TopicPartition partition, long generation, long fromOffse
     private static final int FROM_OFFSET = 5;
 
     /**
-     * Reads what is encoded between two places of an array, and shares it.
+     * Parses the message in a range of the array. The returned batches share the array.
      *
-     * @throws IOException where the bytes are no such message
+     * @throws IOException if the bytes are not a valid {@code mq.Batches}
      */
     static ReceivedBatches parse(byte[] bytes, int from, int length) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(bytes, from, length);
@@ -54,7 +55,7 @@ record ReceivedBatches(TopicPartition partition, long generation, long fromOffse
 
     private static RecordBatch batch(byte[] bytes, int start, int end) {
         ByteBuffer framed = ByteBuffer.wrap(bytes, start, end - start);
-        // Without a whole header, a batch cannot tell its size.
+        // Later code reads header fields before it verifies the batch, so the header must be complete.
         if (framed.remaining() < RecordBatch.HEADER_BYTES) {
             throw new InvalidBatchException("a batch of %d bytes has no header".formatted(framed.remaining()));
         }
@@ -69,7 +70,7 @@ record ReceivedBatches(TopicPartition partition, long generation, long fromOffse
         return batches.stream().mapToLong(RecordBatch::sizeInBytes).sum();
     }
 
-    /** The offset after the last record. */
+    /** Returns the offset after the last record. */
     long nextOffset() {
         return batches.isEmpty() ? fromOffset : batches.get(batches.size() - 1).nextOffset();
     }

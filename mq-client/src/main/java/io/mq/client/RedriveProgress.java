@@ -1,16 +1,22 @@
 package io.mq.client;
 
-/** How far the job is that hands a group its dead and parked messages again. */
+/**
+ * The progress of a redrive, which is a background job that redelivers a queue group's dead and parked messages.
+ *
+ * @param state the state of the job
+ * @param redriven the number of messages returned to the queue so far
+ * @param remaining the number of messages that the job has not reached yet
+ */
 public record RedriveProgress(State state, long redriven, long remaining) {
 
     public enum State {
-        /** There has been no job. */
+        /** No redrive has been started. */
         NONE,
         RUNNING,
         STOPPED,
         CANCELLED,
         FINISHED,
-        /** A state that a later version of the server has. */
+        /** A state from a newer server that this client does not know. */
         UNKNOWN
     }
 

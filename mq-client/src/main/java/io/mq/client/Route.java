@@ -11,16 +11,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the server for calls: the leader, once it is known and reached; before that any server, which passes them on.
+ * Chooses the channel for calls to one leader. Calls go directly to the leader once it is known and connected. Until
+ * then they use the bootstrap channel, whose server forwards them.
  *
- * <p>Confined to the loop, but for {@link #channel}.
+ * <p>Confined to the event loop, except for {@link #channel}.
  */
 final class Route {
 
-    /** How long a new stream waits for the leader to be known and reached: to open the stream twice costs more. */
+    /**
+     * How long a new stream waits for a direct connection to the leader. A short wait is cheaper than opening the
+     * stream twice.
+     */
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
-    /** After this time, an address that could not be reached is tried again. */
+    /** How long to wait before retrying a leader address that was unreachable. */
     private static final Duration UNREACHABLE = Duration.ofSeconds(30);
 
     private final ManagedChannel any;
@@ -29,33 +33,40 @@ final class Route {
 
     private final Set<Traveller> travellers = new LinkedHashSet<>();
 
-    /** The {@link System#nanoTime} from which on an unreachable address may be tried again. */
+    /** For each unreachable address, the {@link System#nanoTime} at which it may be tried again. */
     private final Map<String, Long> unreachable = new HashMap<>();
 
-    /** Tasks that wait for the choice of a server; null once it was made. */
+    /** The tasks that wait for the first choice of a channel. Null once a channel has been chosen. */
     private List<Runnable> waiting = new ArrayList<>();
 
-    /** The leader's address; empty where it is the server behind the channel {@code any}; null before it is known. */
+    /**
+     * The leader's address. Null until the leader is known, and empty if the bootstrap channel's server is the leader.
+     */
     private String leader;
 
-    /** The leader's own channel, connected or not; null where there is none. */
+    /** The direct channel to the leader, which may still be connecting. Null if there is none. */
     private ManagedChannel direct;
 
     private volatile ManagedChannel present;
 
-    /** A long stream, which has to follow the leader. */
+    /** A long-lived stream that is notified when the route changes, so that it can follow the leader. */
     @FunctionalInterface
     interface Traveller {
 
         /**
-         * Moves the stream to {@link #channel}, unless it is there.
+         * Moves the stream to the route's current {@link #channel}, unless it already uses that channel.
          *
-         * @param silent a channel to leave in any case, because its server says nothing; or null
+         * @param silent a channel whose server is unresponsive, or null. A stream on that channel must always
+         *     reconnect.
          */
         void reroute(ManagedChannel silent);
     }
 
-    /** @param any the channel to whichever server takes the connection */
+    /**
+     * Creates a route whose leader is not known yet.
+     *
+     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     */
     Route(ManagedChannel any, Channels channels, ClientLoop loop) {
         this.any = any;
         this.channels = channels;
@@ -63,7 +74,7 @@ final class Route {
         this.present = any;
     }
 
-    /** The channel for new calls. Safe for use by any thread. */
+    /** Returns the channel for new calls. Thread-safe. */
     ManagedChannel channel() {
         return present;
     }
@@ -76,7 +87,7 @@ final class Route {
         travellers.remove(traveller);
     }
 
-    /** Runs the task once a server is chosen, at the latest after {@link #FIRST_WAIT}. */
+    /** Runs the task once a channel has been chosen, or after {@link #FIRST_WAIT} at the latest. */
     void whenKnown(Runnable task) {
         if (waiting == null) {
             task.run();
@@ -88,7 +99,7 @@ final class Route {
         }
     }
 
-    /** Runs the tasks that wait: the present channel is the best there is for now. */
+    /** Accepts the current channel as the best available one, and runs the tasks that were waiting for a choice. */
     void known() {
         if (waiting != null) {
             List<Runnable> tasks = waiting;
@@ -97,12 +108,16 @@ final class Route {
         }
     }
 
-    /** @param address of the server that leads; empty where that is the server behind the channel {@code any} */
+    /**
+     * Updates the leader, and starts connecting to it if necessary.
+     *
+     * @param address the leader's address, or an empty string if the bootstrap channel's server is the leader
+     */
     void leaderIs(String address) {
         boolean isNew = !address.equals(leader);
         if (isNew) {
             if (direct != null) {
-                // Streams that are open there go on until it is known how to reach the next one.
+                // Streams to the old leader stay open until a channel to the new leader has been chosen.
                 channels.giveBack(leader, drop());
             }
             leader = address;
@@ -126,7 +141,7 @@ final class Route {
         }
         switch (state) {
             case READY -> use(channel);
-            // SHUTDOWN: another route to the same server has found the channel broken.
+            // SHUTDOWN means that another route has closed this shared channel as broken.
             case TRANSIENT_FAILURE, SHUTDOWN -> {
                 if (present != channel) {
                     unreachable.put(leader, System.nanoTime() + UNREACHABLE.toNanos());
@@ -137,7 +152,7 @@ final class Route {
             }
             case IDLE -> {
                 if (present == channel) {
-                    // The server has closed the connection, and with it the streams.
+                    // The server has closed the connection, which also ended its streams.
                     channels.giveBack(leader, drop());
                     return;
                 }
@@ -153,12 +168,12 @@ final class Route {
         List.copyOf(travellers).forEach(traveller -> traveller.reroute(null));
     }
 
-    /** Moves all streams away from the server behind the channel {@code any}, which has fallen silent. */
+    /** Restarts the streams that use the bootstrap channel, because its server has stopped responding. */
     void leaveAny() {
         List.copyOf(travellers).forEach(traveller -> traveller.reroute(any));
     }
 
-    /** Takes the leader's channel out of use for new calls, and returns it. */
+    /** Switches new calls back to the bootstrap channel, and returns the direct channel that was in use. */
     private ManagedChannel drop() {
         ManagedChannel old = direct;
         direct = null;
@@ -166,7 +181,7 @@ final class Route {
         return old;
     }
 
-    /** Gives back a channel that has no streams yet. Open streams are ended by their owners. */
+    /** Releases a direct channel that is still connecting. Open streams are closed by their owners. */
     void close() {
         if (direct != null && direct != present) {
             channels.giveBack(leader, drop());

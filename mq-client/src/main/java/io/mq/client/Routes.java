@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A {@link Route} to each shard's leader, and to those who serve consumers. Calls that belong to no shard go to the first
- * shard's.
+ * Holds a {@link Route} to each shard's leader and to each group coordinator. Calls that do not belong to a shard use
+ * the route of shard 0.
  *
- * <p>Confined to the loop, but for {@link #first}.
+ * <p>Confined to the event loop, except for {@link #first}.
  */
 final class Routes {
 
@@ -22,18 +22,24 @@ final class Routes {
     private final ClientLoop loop;
     private final Route first;
 
-    /** In the order of the shards. */
+    /** The routes to the shard leaders, indexed by shard. */
     private final List<Route> all = new ArrayList<>();
 
-    /** By the consumers' group, or by their first topic. */
+    /**
+     * The routes to the group coordinators, by group name. A consumer without a group uses the name of its first topic.
+     */
     private final Map<String, Route> homes = new HashMap<>();
 
-    /** The latest that a server has said of the leaders; null before the first. */
+    /** The latest leader update from a server, or null before the first update. */
     private Leader latest;
 
     private boolean isKnown;
 
-    /** @param any the channel to whichever server takes the connection */
+    /**
+     * Creates the routes, initially only for shard 0.
+     *
+     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     */
     Routes(ManagedChannel any, Channels channels, ClientLoop loop) {
         this.any = any;
         this.channels = channels;
@@ -42,7 +48,7 @@ final class Routes {
         all.add(first);
     }
 
-    /** The first shard's. Safe for use by any thread. */
+    /** Returns the route to the leader of shard 0. Thread-safe. */
     Route first() {
         return first;
     }
@@ -57,9 +63,9 @@ final class Routes {
     }
 
     /**
-     * To whoever serves consumers.
+     * Returns the route to a consumer's group coordinator.
      *
-     * @param name of their group, or of their first topic where they have none
+     * @param name the group's name, or the consumer's first topic if it has no group
      */
     Route ofConsumers(String name) {
         return homes.computeIfAbsent(name, home -> {
@@ -77,12 +83,12 @@ final class Routes {
         }
     }
 
-    /** The shard whose leader serves them: see {@link Leader#getSpreadsReaders}. */
+    /** Returns the shard whose leader coordinates the named group; see {@link Leader#getSpreadsReaders}. */
     private int homeOf(String name) {
         return spreadsReaders() ? Partitioner.homeOf(name, 1 + latest.getOthersCount()) : 0;
     }
 
-    /** Whether consumers are to read at the leaders of their partitions. */
+    /** Returns whether consumers should read each partition directly from the leader of its shard. */
     boolean spreadsReaders() {
         return latest != null && latest.getSpreadsReaders();
     }
@@ -95,32 +101,35 @@ final class Routes {
         homes.forEach((name, route) -> tell(route, homeOf(name)));
     }
 
-    /** Tells the route its shard's leader, or the first shard's where the server names no other. */
+    /**
+     * Updates the route with its shard's leader. Uses the leader of shard 0 if the latest update does not list the
+     * shard.
+     */
     private void tell(Route route, int shard) {
         boolean isToldOf = shard > 0 && shard <= latest.getOthersCount();
         String nodeId = isToldOf ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
         String address = isToldOf ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();
         if (nodeId.isEmpty()) {
-            // The former leader may still lead: streams stay there until another one is known.
+            // No leader is known. The previous leader may still be leading, so keep the streams where they are.
             route.known();
         } else {
             route.leaderIs(address);
         }
     }
 
-    /** No server will say more of the leaders for now. */
+    /** Stops all routes from waiting for a leader update, because none is expected soon. */
     void known() {
         isKnown = true;
         everyRoute().forEach(Route::known);
     }
 
-    /** Moves all streams away from the server behind the channel {@code any}, which has fallen silent. */
+    /** Reconnects the bootstrap channel and restarts its streams, because its server has stopped responding. */
     void leaveAny() {
         any.enterIdle();
         everyRoute().forEach(Route::leaveAny);
     }
 
-    /** Gives back channels that have no streams yet. Open streams are ended by their owners. */
+    /** Releases the direct channels that are still connecting. Open streams are closed by their owners. */
     void close() {
         everyRoute().forEach(Route::close);
     }

@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A message that is stored, and joins its topic when it is due.
+ * The result of scheduling a message. The message is stored, and is appended to its topic when it is due.
  *
- * @param scheduleId cancels it; empty where it has joined the topic at once
- * @param offset where it has joined the topic at once
+ * @param partition the partition to which the message is appended
+ * @param scheduleId the id to pass to {@link Producer#cancel}; empty if the message was due and was appended
+ *     immediately
+ * @param offset the message's offset, present only if the message was appended immediately
  */
 public record Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset) {
 

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A producer's messages for later. Each is a call of its own, since a stream's batches have offsets at once.
+ * Sends a producer's scheduled messages. Each uses its own unary call, because batches on a publish stream are always
+ * appended immediately.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ScheduledSends {
 
@@ -26,7 +27,11 @@ final class ScheduledSends {
         this.connection = connection;
     }
 
-    /** @param request says when the message is due */
+    /**
+     * Builds the publish request for a message.
+     *
+     * @param request a builder in which the delay or the due time is already set
+     */
     PublishRequest request(Message message, PublishRequest.Builder request) {
         Record record = message.record();
         request.setTopic(config.topic())
@@ -38,11 +43,15 @@ final class ScheduledSends {
         return request.build();
     }
 
-    /** @param onAnswer runs before the future completes, in either way */
+    /**
+     * Sends the request, without retrying it.
+     *
+     * @param onAnswer runs before the returned future completes, on success and on failure
+     */
     CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
         CompletableFuture<PublishResponse> call =
                 Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
-        // A stage of the call, so that a callback can wait for it.
+        // Derive the future from the call's future, so that a callback can wait for it without deadlocking.
         CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
         CompletableFuture<Void> told = call.handle((answer, failure) -> {
             onAnswer.run();
@@ -67,7 +76,7 @@ final class ScheduledSends {
                 .thenApply(answer -> null);
     }
 
-    /** Completes when all that was sent before has. */
+    /** Returns a future that completes when all previously sent requests have completed. */
     CompletableFuture<Void> flush() {
         return CompletableFuture.allOf(unanswered.toArray(CompletableFuture[]::new));
     }

@@ -7,24 +7,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Partitions that may have something to send, each once, in the order of their turns.
+ * A round-robin queue of the partitions that may have batches to send. Each partition is queued at most once.
  *
- * <p>Confined to the loop, but for {@link #wake}.
+ * <p>Confined to the event loop, except for {@link #wake}.
  */
 final class SenderLine {
 
     private final ArrayDeque<PartitionSender> line = new ArrayDeque<>();
 
-    /** Partitions that application threads have filled, and which the loop has yet to put into the line. */
+    /** The partitions that got messages from application threads, and that the event loop has not queued yet. */
     private final Queue<PartitionSender> woken = new ConcurrentLinkedQueue<>();
 
-    /** Whether the loop was told of {@code woken}. */
+    /** Whether a call to {@link #enterWoken} is already scheduled on the event loop. */
     private final AtomicBoolean wakeUnderWay = new AtomicBoolean();
 
     /**
-     * Tells that a partition without messages has some. Safe for use by any thread.
+     * Records that the partition has messages to send. Thread-safe.
      *
-     * @return whether the loop must be told to {@link #enterWoken}
+     * @return whether the caller must schedule {@link #enterWoken} on the event loop
      */
     boolean wake(PartitionSender sender) {
         if (sender.markWoken()) {
@@ -49,17 +49,17 @@ final class SenderLine {
         }
     }
 
-    /** The partition whose turn it is; or null. */
+    /** Returns the first partition without removing it, or null if the queue is empty. */
     PartitionSender first() {
         return line.peek();
     }
 
-    /** Puts the first partition at the end of the line. */
+    /** Moves the first partition to the end of the queue. */
     void rotate() {
         line.add(line.remove());
     }
 
-    /** Takes the first partition out of the line, since it has nothing to send. */
+    /** Removes the first partition, which has nothing to send. */
     void removeFirst() {
         line.remove().leaveLine();
     }

@@ -3,14 +3,18 @@ package io.mq.client;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a server is: a name or an IP address, and a port. */
+/** The host name or IP address, and the port, of a server. */
 record ServerAddress(String host, int port) {
 
     private static final Pattern NAME_AND_PORT = Pattern.compile("([^\\[\\]:,/\\s]+):(\\d{1,5})");
     private static final Pattern IPV6_AND_PORT = Pattern.compile("\\[([^\\[\\],/\\s]+)]:(\\d{1,5})");
     private static final int PORT_MAX = 65535;
 
-    /** @throws IllegalArgumentException where this is not {@code host:port}, or {@code [host]:port} for IPv6 */
+    /**
+     * Parses {@code host:port}, or {@code [host]:port} for an IPv6 address.
+     *
+     * @throws IllegalArgumentException if the text has neither form, or the port is out of range
+     */
     static ServerAddress parse(String text) {
         Matcher name = NAME_AND_PORT.matcher(text);
         Matcher found = name.matches() ? name : IPV6_AND_PORT.matcher(text);
@@ -22,7 +26,7 @@ record ServerAddress(String host, int port) {
         return new ServerAddress(found.group(1), port);
     }
 
-    /** As {@link #parse} takes it. */
+    /** Returns the address in the form that {@link #parse} accepts. */
     @Override
     public String toString() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

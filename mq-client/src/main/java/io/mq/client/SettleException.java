@@ -5,13 +5,16 @@ import io.mq.proto.Settlement.Action;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Thrown by a {@link QueueListener} to say what is to become of its message. Has no stack trace and is not logged. */
+/**
+ * Thrown by a {@link QueueListener} to settle its message with a nack, reject, park or release instead of an ack. The
+ * exception has no stack trace and is not logged. Reasons are truncated to 1,000 characters.
+ */
 public final class SettleException extends RuntimeException {
 
-    /** The server's limit. */
+    /** The longest nack delay that the server accepts. */
     private static final Duration DELAY_MAX = Duration.ofDays(366);
 
-    /** The server keeps no more. */
+    /** The length to which the server truncates a reason. */
     private static final int REASON_CHARS_MAX = 1000;
 
     private final Settlement verdict;
@@ -21,15 +24,19 @@ public final class SettleException extends RuntimeException {
         this.verdict = verdict.build();
     }
 
-    /** The attempt has failed; the message comes again after the group's backoff. */
+    /**
+     * Returns an exception that fails this attempt. The message is retried after the group's backoff, if it has
+     * attempts left.
+     */
     public static SettleException nack(String reason) {
         return new SettleException(verdict(Action.NACK, reason));
     }
 
     /**
-     * The attempt has failed; the message comes again after this delay.
+     * Returns an exception that fails this attempt. The message is retried after the given delay, if it has attempts
+     * left.
      *
-     * @throws IllegalArgumentException unless the delay is 0 to 366 days
+     * @throws IllegalArgumentException if the delay is negative or longer than 366 days
      */
     public static SettleException nack(Duration delay, String reason) {
         Arguments.require(
@@ -38,22 +45,31 @@ public final class SettleException extends RuntimeException {
         return new SettleException(verdict(Action.NACK, reason).setDelay(Times.toProto(delay)));
     }
 
-    /** The message becomes a dead letter at once. */
+    /** Returns an exception that dead-letters the message immediately, without further attempts. */
     public static SettleException reject(String reason) {
         return new SettleException(verdict(Action.REJECT, reason));
     }
 
-    /** The message is held until it is freed, redriven or skipped. */
+    /**
+     * Returns an exception that parks the message until it is freed, redriven or skipped through {@link QueueAdmin}.
+     */
     public static SettleException park(String reason) {
         return new SettleException(verdict(Action.PARK, reason));
     }
 
-    /** The work was not begun: the message is ready at once, for this worker too, and no attempt is counted. */
+    /**
+     * Returns an exception that puts the message back without counting an attempt. The message is ready again
+     * immediately, and may be delivered to the same worker.
+     */
     public static SettleException release() {
         return new SettleException(verdict(Action.RELEASE, ""));
     }
 
-    /** @param reason may be null, as the message of an exception may */
+    /**
+     * Builds a settlement.
+     *
+     * @param reason the reason, which may be null because callers often pass an exception's message
+     */
     private static Settlement.Builder verdict(Action action, String reason) {
         String text = Objects.requireNonNullElse(reason, "");
         return Settlement.newBuilder()
@@ -61,7 +77,7 @@ public final class SettleException extends RuntimeException {
                 .setReason(text.substring(0, Math.min(text.length(), REASON_CHARS_MAX)));
     }
 
-    /** Without a token. */
+    /** Returns the settlement to send, without a lease token. */
     Settlement verdict() {
         return verdict;
     }

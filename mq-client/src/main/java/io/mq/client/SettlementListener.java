@@ -1,16 +1,18 @@
 package io.mq.client;
 
 /**
- * Is told once of each message that a {@link QueueListener} has begun; one call at a time,
- * on the client's callback executor.
+ * Receives the settlement result of each message that a {@link QueueListener} has started. The calls run one at a time
+ * on a callback thread.
  */
 @FunctionalInterface
 public interface SettlementListener {
 
     /**
-     * @param state what the message is now, as durably as it is stored; null where the settlement has failed
-     * @param failure null where it is confirmed. After {@code LEASE_LOST} the message may be delivered again. With {@link
-     *     MqException#isOutcomeUnknown}, an answer was lost and the settlement may have counted.
+     * Called once per delivery, when the server has confirmed the settlement or the settlement has failed.
+     *
+     * @param state the message's new state, which is as durable as a published message; null on failure
+     * @param failure the error, or null on success. After {@code LEASE_LOST}, the message may be redelivered. If
+     *     {@link MqException#isOutcomeUnknown} is true, a response was lost and the settlement may have succeeded.
      */
     void onSettled(LeasedMessage message, DeliveryState state, MqException failure);
 }

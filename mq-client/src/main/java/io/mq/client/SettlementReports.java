@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Tells the application what has become of settlements, in order. Confined to the loop, but for {@link #isCurrent}. */
+/**
+ * Delivers settlement results to the {@link SettlementListener}, in order. Confined to the event loop, except for
+ * {@link #isCurrent}.
+ */
 final class SettlementReports {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
@@ -27,7 +30,7 @@ final class SettlementReports {
         untold.add(new Report(message, state, failure));
     }
 
-    /** Hands over all that was added, with one change of threads. */
+    /** Passes all queued results to the callback executor as a single task, to save thread switches. */
     void flush() {
         if (!untold.isEmpty()) {
             List<Report> reports = untold;
@@ -42,14 +45,14 @@ final class SettlementReports {
             try {
                 listener.onSettled(report.message, report.state, report.failure);
             } catch (RuntimeException | Error e) {
-                // The reports behind it have nothing to do with it.
+                // Log the failure and continue, so that the remaining results are still reported.
                 LOG.log(Level.WARNING, "A settlement listener failed with " + report.message, e);
             }
         }
         telling = null;
     }
 
-    /** Runs a task when all is told. */
+    /** Runs the task after all queued results have been reported. */
     void afterAll(Runnable task) {
         flush();
         executor.execute(task);

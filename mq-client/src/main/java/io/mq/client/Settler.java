@@ -16,37 +16,37 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings a worker's verdicts and renewals to the server, again where an answer is lost. A partition has one frame on its
- * way, and what comes meanwhile gathers for the next: so a key's verdicts stay in order through retries, and a shard
- * without a leader holds up no renewals of another.
+ * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost. Each partition
+ * has at most one frame in flight, and collects further settlements for its next frame. This keeps the settlements of a
+ * key in order across retries. It also keeps a shard without a leader from delaying renewals in other shards.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the event loop.
  */
 final class Settler {
 
-    /** The server's limit. */
+    /** The maximum number of settlements that the server accepts in one frame. */
     private static final int FRAME_SETTLEMENTS_MAX = 1000;
 
-    /** Long reasons must not make a frame larger than a server takes. */
+    /** The size at which a frame is closed, so that long reasons cannot push it over the server's size limit. */
     private static final int FRAME_BYTES_MAX = 48 << 10;
 
-    /** Is told the answers that are final. */
+    /** Receives the final results of settlements and renewals. Failures that will be retried are not reported. */
     interface Owner {
 
         void renewed(Lease lease, long askedNanos);
 
         void notRenewed(Lease lease);
 
-        /** One of state and failure is null. */
+        /** Called with the result of a settlement. Exactly one of {@code state} and {@code failure} is null. */
         void settled(Lease lease, DeliveryState state, MqException failure);
     }
 
-    /** What one partition has to send. */
+    /** The settlements and renewals that wait to be sent for one partition. */
     private final class Line {
         final NavigableSet<Lease> waiting = new TreeSet<>(Comparator.comparingLong(lease -> lease.number));
         final Backoff retry = connection.backoff();
 
-        /** Whether a frame is on its way, or the pause before a retry lasts. */
+        /** Whether the partition has a frame in flight or is waiting for a retry backoff. */
         boolean busy;
     }
 
@@ -62,20 +62,26 @@ final class Settler {
     private final Runnable onRetry;
     private final Map<Integer, Line> lines = new HashMap<>();
 
-    /** Lines that have something waiting and are not busy. */
+    /** The partitions that have something to send and are not busy. */
     private final Set<Line> due = new LinkedHashSet<>();
 
-    /** By their first token. */
+    /** The frames in flight, keyed by the lease token of their first settlement. */
     private final Map<String, Frame> unanswered = new HashMap<>();
 
-    /** @param onRetry runs when there is something to {@link #send} again */
+    /**
+     * Creates a settlement sender.
+     *
+     * @param onRetry runs when a retry backoff has ended and {@link #send} should be called again
+     */
     Settler(Connection connection, Owner owner, Runnable onRetry) {
         this.connection = connection;
         this.owner = owner;
         this.onRetry = onRetry;
     }
 
-    /** Has the lease's verdict sent, or a renewal where it has none by then. */
+    /**
+     * Queues a lease. Its settlement is sent if it has one when the frame is built, and otherwise a renewal is sent.
+     */
     void add(Lease lease) {
         Line line = lines.computeIfAbsent(lease.message.partition(), partition -> new Line());
         line.waiting.add(lease);
@@ -84,7 +90,10 @@ final class Settler {
         }
     }
 
-    /** Sends what need not wait, and returns how many verdicts went for the first time. */
+    /**
+     * Sends a frame for each partition that is ready. Returns the number of settlements sent for the first time,
+     * excluding renewals.
+     */
     int send(ConsumeCall call) {
         List<Frame> frames = due.stream().map(Settler::nextFrame).toList();
         due.clear();
@@ -154,7 +163,7 @@ final class Settler {
         }
     }
 
-    /** The call was lost, and with it the answers that were to come. */
+    /** Queues all in-flight settlements for resending, because the stream was lost before their responses arrived. */
     void interrupted() {
         for (Frame frame : unanswered.values()) {
             for (int i = 0; i < frame.leases.size(); i++) {

@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Who calls, as the header {@code authorization} says it. That is secret: it goes over TLS, or to this machine, or where
- * the application has allowed others to read it.
+ * Adds the {@code authorization} header to calls. The header is a secret, so it is sent only over TLS or to a loopback
+ * address, unless the application allows plain text.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class SignIn {
 
@@ -35,18 +35,22 @@ final class SignIn {
         this.executor = executor;
     }
 
-    /** By one header for all calls. */
+    /** Creates credentials that send the same header with every call. */
     static SignIn as(String header) {
         return new SignIn(() -> header, Runnable::run);
     }
 
-    /** By a header that each call asks for. */
+    /** Creates credentials that get a new header from the supplier for every call. */
     static SignIn asking(Supplier<String> header) {
-        // Not on the threads for callbacks: these may all wait for a stream that waits for its header.
+        // Use a dedicated thread. All callback threads might be waiting for a stream that needs this header.
         return new SignIn(header, DaemonThreads.upTo(1, "mq-client-sign-in"));
     }
 
-    /** @throws IllegalArgumentException where no header can say this name */
+    /**
+     * Returns the header value for HTTP Basic authentication.
+     *
+     * @throws IllegalArgumentException if the user name is empty or contains a colon
+     */
     static String basic(String user, String password) {
         if (user.isEmpty() || user.contains(":")) {
             throw new IllegalArgumentException(
@@ -56,7 +60,11 @@ final class SignIn {
         return "Basic " + Base64.getEncoder().encodeToString(both);
     }
 
-    /** @throws IllegalArgumentException where it is no token; without its text */
+    /**
+     * Returns the header value for a bearer token.
+     *
+     * @throws IllegalArgumentException if the token is malformed. The message does not include the token.
+     */
     static String bearer(String token) {
         if (token == null || !TOKEN.matcher(token).matches()) {
             throw new IllegalArgumentException("expected a token of visible ASCII characters");
@@ -91,7 +99,7 @@ final class SignIn {
         try {
             headers.put(AUTHORIZATION, header.get());
         } catch (RuntimeException e) {
-            // What gives tokens may be away for a moment, as a server may.
+            // Fail with a retryable status, because the token provider may be only temporarily unavailable.
             call.fail(Status.UNAVAILABLE.withDescription("there is no token").withCause(e));
             return;
         }

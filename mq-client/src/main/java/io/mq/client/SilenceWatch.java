@@ -3,10 +3,10 @@ package io.mq.client;
 import io.mq.proto.ConsumeReady;
 import java.time.Duration;
 
-/** Finds out that the server of a consumer's stream has fallen silent. Confined to the loop. */
+/** Restarts a consumer's or worker's stream when the server stops sending heartbeats. Confined to the event loop. */
 final class SilenceWatch {
 
-    /** After this many heartbeat intervals of silence, the server counts as lost. */
+    /** The server counts as unresponsive after this many heartbeat intervals without a message. */
     private static final int SILENT_INTERVALS_MAX = 2;
 
     private final ClientLoop loop;
@@ -14,7 +14,11 @@ final class SilenceWatch {
     private ClientLoop.Timer timer = () -> {};
     private long heardNanos;
 
-    /** @param stream is restarted where its server is silent */
+    /**
+     * Creates a watch that is not running yet.
+     *
+     * @param stream the stream to restart if its server stops responding
+     */
     SilenceWatch(ClientLoop loop, LastingStream<?> stream) {
         this.loop = loop;
         this.stream = stream;

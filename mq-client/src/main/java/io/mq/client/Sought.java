@@ -4,10 +4,11 @@ import io.mq.proto.SoughtPartition;
 import java.util.OptionalLong;
 
 /**
- * What a seek has done in a partition, or would do.
+ * The result of a seek in one partition. After a dry run, it shows what the seek would do.
  *
- * @param before what was committed; empty where nothing was
- * @param offset what is committed then
+ * @param partition the partition number
+ * @param before the committed offset before the seek; empty if nothing was committed
+ * @param offset the committed offset after the seek
  */
 public record Sought(int partition, OptionalLong before, long offset) {
 

@@ -3,7 +3,7 @@ package io.mq.client;
 import io.mq.proto.StartPosition;
 import java.time.Instant;
 
-/** A place in a partition from which to read. Immutable. */
+/** A position in a partition, used as a consumer's start position or as the target of a seek. Immutable. */
 public final class StartFrom {
 
     private final StartPosition position;
@@ -12,22 +12,25 @@ public final class StartFrom {
         this.position = position;
     }
 
-    /** With the oldest message that is kept. */
+    /** Returns the position of the oldest retained message. */
     public static StartFrom earliest() {
         return new StartFrom(StartPosition.newBuilder().setEarliest(true).build());
     }
 
-    /** With the next message that arrives. */
+    /** Returns the position after the newest message, so that only messages published later are read. */
     public static StartFrom latest() {
         return new StartFrom(StartPosition.newBuilder().setLatest(true).build());
     }
 
-    /** With this offset; where a consumer starts, the nearest that is kept will do. */
+    /**
+     * Returns the position at this offset. If the offset is out of range, a starting consumer uses the nearest valid
+     * offset, but a seek fails.
+     */
     public static StartFrom offset(long offset) {
         return new StartFrom(StartPosition.newBuilder().setOffset(offset).build());
     }
 
-    /** With the first message that the broker took at this time or later. */
+    /** Returns the position of the first message that the broker received at or after this time. */
     public static StartFrom time(Instant time) {
         return new StartFrom(
                 StartPosition.newBuilder().setTime(Times.toProto(time)).build());

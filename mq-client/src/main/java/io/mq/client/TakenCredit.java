@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts the messages and bytes that were taken since one stream was last given credit.
+ * Implements credit-based flow control for one consume stream. It counts the messages and bytes consumed since the last
+ * credit grant, which is the amount to grant next.
  *
- * <p>Guarded by the {@link ConsumerLock}; what asks for the credit takes the lock itself.
+ * <p>Guarded by the {@link ConsumerLock}. {@link #begin}, {@link #isDue} and {@link #poll} acquire the lock themselves.
  */
 final class TakenCredit {
 
@@ -18,7 +19,11 @@ final class TakenCredit {
     private long messages;
     private long bytes;
 
-    /** @param streams how many share the consumer's credit */
+    /**
+     * Creates the counter for one stream.
+     *
+     * @param streams the number of streams among which the consumer's credit is divided
+     */
     TakenCredit(ConsumerConfig config, ConsumerLock lock, int streams) {
         this.windowMessages = Math.max(1, config.creditMessages() / streams);
         this.windowBytes = Math.max(1, config.creditBytes() / streams);
@@ -30,13 +35,13 @@ final class TakenCredit {
         bytes += batch.sizeInBytes();
     }
 
-    /** Counts batches that are dropped on arrival: their credit is given again. */
+    /** Counts batches that were dropped on arrival, so that their credit is granted again. */
     void takeInVain(ReceivedBatches batches) {
         messages += batches.messages();
         bytes += batches.bytes();
     }
 
-    /** Counts, and drops, what was received of a partition and not handed out. */
+    /** Drops the partition's undelivered batches, and counts them so that their credit is granted again. */
     void takeInVain(AssignedPartition partition) {
         messages += partition.receivedMessages;
         bytes += partition.receivedBytes;
@@ -44,12 +49,18 @@ final class TakenCredit {
         partition.current = null;
     }
 
-    /** Whether paused partitions may keep so much: the others must be able to use more than half, or no credit is due. */
+    /**
+     * Returns whether paused partitions may buffer this much, which is at most a quarter of the window. New credit is
+     * granted only after half of the window is consumed, so the other partitions must be able to use more than half.
+     */
     boolean canSpare(long keptMessages, long keptBytes) {
         return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
     }
 
-    /** The credit of a new stream: all of it, less what these partitions still have from the stream before. */
+    /**
+     * Returns the initial credit for a new stream: the whole window, minus the data that these partitions still buffer
+     * from the previous stream.
+     */
     Credit begin(List<AssignedPartition> partitions) {
         return lock.get(() -> {
             messages = windowMessages
@@ -64,17 +75,20 @@ final class TakenCredit {
         });
     }
 
-    /** Whether more than half of the credit was used, which is worth a message to the server. */
+    /** Returns whether more than half of the window has been consumed, so that new credit should be sent. */
     boolean isDue() {
         return lock.get(() -> bytes > windowBytes / 2 || messages > windowMessages / 2);
     }
 
-    /** The credit to give now, which is then no longer due. */
+    /** Returns the credit to send and resets the counts, or returns empty if no credit is due. */
     Optional<Credit> poll() {
         return lock.get(() -> isDue() ? Optional.of(give()) : Optional.empty());
     }
 
-    /** A count below zero stays: a batch was larger than the credit. */
+    /**
+     * Converts the counts into a credit grant. A negative count, caused by a batch larger than the window, carries over
+     * to the next grant.
+     */
     private Credit give() {
         Credit credit = Credit.newBuilder()
                 .setMessages(Math.max(0, messages))

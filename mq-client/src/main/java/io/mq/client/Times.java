@@ -4,7 +4,7 @@ import com.google.protobuf.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Between Java's times and protobuf's. */
+/** Converts durations and timestamps between their Java and protobuf types. */
 final class Times {
 
     private Times() {}

@@ -18,10 +18,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
 /**
- * TLS with the certificates in PEM files. What is in them at a later {@link #readAgain} counts for the connections that are made
- * from then on.
+ * TLS credentials that are loaded from PEM files. After {@link #readAgain}, new connections use the reloaded
+ * certificates.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class TlsFiles {
 
@@ -45,10 +45,12 @@ final class TlsFiles {
     }
 
     /**
-     * @param authorities who may vouch for servers; null for those that Java trusts
-     * @param chain the client's own certificate, with those that vouch for it; null for none
-     * @param key its private key
-     * @throws IllegalArgumentException which names the file that is not as it must be
+     * Loads the files.
+     *
+     * @param authorities the trusted CA certificates, or null to use Java's default CAs
+     * @param chain the client's certificate chain, or null for no client certificate
+     * @param key the private key of the client certificate
+     * @throws IllegalArgumentException if a file is unreadable or invalid. The message names the file.
      */
     static TlsFiles read(Path authorities, Path chain, Path key) {
         TlsFiles files = new TlsFiles(authorities, chain, key);
@@ -76,7 +78,9 @@ final class TlsFiles {
         }
     }
 
-    /** Reads files that may have changed. Where they are bad, or half written, the next time may do. */
+    /**
+     * Reloads the files. If a file is invalid or partly written, logs a warning and keeps its previous content in use.
+     */
     void readAgain() {
         try {
             read();
@@ -105,7 +109,7 @@ final class TlsFiles {
         } catch (IOException e) {
             throw unreadable(key, e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            // Without the cause, which may quote what is in the file.
+            // Omit the cause, because its message may quote the private key.
             throw new IllegalArgumentException(
                     key + " has no private key; expected PEM: PKCS#8 without a password, of RSA or an elliptic curve");
         }

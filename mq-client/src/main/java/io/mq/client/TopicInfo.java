@@ -6,12 +6,16 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A topic as it was when the broker answered.
+ * The state of a topic at the time of the broker's response.
  *
- * @param id never used again: a topic that is deleted and created anew has another one
- * @param messages kept in all partitions
- * @param bytes stored in all partitions
- * @param scheduled messages that are not due yet
+ * @param name the topic's name
+ * @param id the topic's unique id. A topic that is deleted and created again gets a new id.
+ * @param settings the topic's own settings
+ * @param createdAt the time at which the topic was created
+ * @param partitions the offsets and size of each partition
+ * @param messages the number of retained messages in all partitions
+ * @param bytes the stored size of all partitions
+ * @param scheduled the number of scheduled messages that are not due yet
  */
 public record TopicInfo(
         String name,
@@ -23,7 +27,7 @@ public record TopicInfo(
         long bytes,
         long scheduled) {
 
-    /** Without scheduled messages. */
+    /** Creates a description with no scheduled messages. */
     public TopicInfo(
             String name,
             int id,
@@ -36,8 +40,12 @@ public record TopicInfo(
     }
 
     /**
-     * @param startOffset the oldest that is kept
-     * @param endOffset that the next message gets
+     * The offsets and size of one partition.
+     *
+     * @param partition the partition number
+     * @param startOffset the offset of the oldest retained message
+     * @param endOffset the offset that the next published message will get
+     * @param bytes the stored size of the partition
      */
     public record Partition(int partition, long startOffset, long endOffset, long bytes) {
 

@@ -2,7 +2,7 @@ package io.mq.client;
 
 import java.util.Objects;
 
-/** One partition of one topic. */
+/** Identifies a partition by its topic name and partition number. */
 public record TopicPartition(String topic, int partition) {
 
     public TopicPartition {

@@ -7,14 +7,15 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * What a topic sets for itself. What is empty follows the broker's configuration, also when that changes.
+ * The settings of one topic. A setting that is empty follows the broker's configuration, including later changes to it.
  *
- * @param retention how long a message is kept at least; zero for ever
- * @param retentionBytes how many stored bytes each partition keeps at least; 0 for no limit
- * @param messageBytesMax the largest message that is taken: key, payload and headers together
- * @param validateCompressed whether a compressed batch is restored and looked into before it is stored
- * @param ttl for how long after it has joined the topic a message is delivered; zero for as long as it is kept
- * @param keepUnsettled whether retention waits for what a queue group has not settled
+ * @param retention the minimum time for which a message is kept; zero to keep messages forever
+ * @param retentionBytes the number of stored bytes that each partition keeps before its oldest messages are deleted; 0
+ *     for no limit
+ * @param messageBytesMax the maximum size of a message, counting its key, payload and headers
+ * @param validateCompressed whether the server decompresses and validates compressed batches before storing them
+ * @param ttl how long after it is appended a message can still be delivered; zero for no expiry
+ * @param keepUnsettled whether retention keeps messages that a queue group has not settled
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -24,11 +25,11 @@ public record TopicSettings(
         Optional<Duration> ttl,
         Optional<Boolean> keepUnsettled) {
 
-    /** Sets nothing. */
+    /** Settings in which nothing is set. */
     public static final TopicSettings NONE =
             new TopicSettings(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
 
-    /** Sets neither {@code ttl} nor {@code keepUnsettled}. */
+    /** Creates settings in which {@code ttl} and {@code keepUnsettled} are empty. */
     public TopicSettings(
             Optional<Duration> retention,
             OptionalLong retentionBytes,

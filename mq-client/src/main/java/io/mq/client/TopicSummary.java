@@ -1,10 +1,12 @@
 package io.mq.client;
 
 /**
- * A topic in a list.
+ * One topic in the result of {@link Admin#listTopics}.
  *
- * @param messages kept in all partitions
- * @param bytes stored in all partitions
+ * @param name the topic's name
+ * @param partitions the number of partitions
+ * @param messages the number of retained messages in all partitions
+ * @param bytes the stored size of all partitions
  */
 public record TopicSummary(String name, int partitions, long messages, long bytes) {
 

@@ -6,15 +6,17 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls with one request and one answer, within the client's deadline. */
+/** Makes unary gRPC calls with the client's deadline. */
 final class Unary {
 
     private Unary() {}
 
-    /** @return completes on the callback executor; fails with an {@link MqException} */
+    /**
+     * Starts a call. The returned future completes on a callback thread, with the response or an {@link MqException}.
+     */
     static <Q, A> CompletableFuture<A> call(Connection connection, MethodDescriptor<Q, A> method, Q request) {
         if (connection.isClosed()) {
-            // The client's loop has stopped: the call would never end.
+            // Fail immediately. The event loop has stopped, so the call would never complete.
             return CompletableFuture.failedFuture(Errors.closed("the client"));
         }
         CompletableFuture<A> answer = new CompletableFuture<>();

@@ -7,12 +7,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for a future as a blocking call does. */
+/** Waits for futures on behalf of the client's blocking methods. */
 final class Waiting {
 
     private Waiting() {}
 
-    /** @throws MqException as the future failed, or after a timeout, or where the thread is interrupted */
+    /**
+     * Waits up to {@code atMost} for the future, and returns its result.
+     *
+     * @throws MqException if the future fails, the wait times out, or the thread is interrupted
+     */
     static <T> T on(CompletableFuture<T> future, Duration atMost, String what) {
         try {
             return future.get(atMost.toNanos(), TimeUnit.NANOSECONDS);

@@ -8,16 +8,19 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a {@link QueueWorker} is to do. Immutable.
+ * The configuration of a {@link QueueWorker}. Create one with {@link #group(String, String)}. Immutable.
  *
- * @param group a queue group; one that is not there is created
- * @param consumerId who holds the messages, in explanations; empty for a name that the server gives
- * @param start where a group begins that comes to the topic for the first time
- * @param concurrency how many messages the listener works on at once
- * @param prefetch how many messages the worker holds, those at work included; at least {@code concurrency}
- * @param lease 100 ms to 12 h; empty for the group's
- * @param keyRuns whether several messages of a key may come at once. Without it, each waits until the one before is
- *     settled on the server.
+ * @param group the queue group, which is created if it does not exist
+ * @param topic the topic to read
+ * @param consumerId the name under which an {@link Explanation} shows this worker; empty to let the server generate one
+ * @param start where the group starts if it has not read the topic before
+ * @param concurrency the number of messages that the listener processes at the same time
+ * @param prefetch the maximum number of messages that the worker holds, including those in progress; at least
+ *     {@code concurrency}
+ * @param lease the lease duration, from 100 ms to 12 hours; empty to use the group's setting
+ * @param keyRuns whether the worker may prefetch several messages with the same key. If false, the server sends a key's
+ *     next message only after the previous one is settled.
+ * @param settlementListener receives the result of each settlement
  */
 public record WorkerConfig(
         String group,
@@ -30,7 +33,10 @@ public record WorkerConfig(
         boolean keyRuns,
         SettlementListener settlementListener) {
 
-    /** Keeps a thread busy while settlements are on their way, and keeps little from other workers. */
+    /**
+     * The default prefetch per listener thread. It keeps a thread busy while settlements are in flight, without
+     * withholding many messages from other workers.
+     */
     private static final int PREFETCH_PER_THREAD = 10;
 
     public WorkerConfig {
@@ -44,12 +50,12 @@ public record WorkerConfig(
                 "prefetch is %d, expected at least the concurrency of %d".formatted(prefetch, concurrency));
     }
 
-    /** For a worker of this group in this topic. */
+    /** Returns a builder for a worker that reads the topic as a member of the queue group. */
     public static Builder group(String group, String topic) {
         return new Builder(group, topic);
     }
 
-    /** Not thread-safe. */
+    /** Builds a {@link WorkerConfig}. Not thread-safe. */
     public static final class Builder {
 
         private final String group;
@@ -67,37 +73,46 @@ public record WorkerConfig(
             this.topic = topic;
         }
 
-        /** Default: one that the server gives. */
+        /** Sets the name under which an {@link Explanation} shows this worker. By default, the server generates one. */
         public Builder consumerId(String id) {
             consumerId = Optional.of(id);
             return this;
         }
 
-        /** Default: with the oldest message that is kept. */
+        /** Sets where the group starts if it has not read the topic before. Default: {@link StartFrom#earliest}. */
         public Builder start(StartFrom from) {
             start = from;
             return this;
         }
 
-        /** Default: 1. */
+        /** Sets the number of threads that run the listener. Default: 1. */
         public Builder concurrency(int threads) {
             concurrency = threads;
             return this;
         }
 
-        /** Default: ten times the concurrency. */
+        /**
+         * Sets the maximum number of messages that the worker holds, including those in progress. Default: ten times
+         * the concurrency.
+         */
         public Builder prefetch(int messages) {
             prefetch = OptionalInt.of(messages);
             return this;
         }
 
-        /** Default: the group's. */
+        /**
+         * Sets the lease duration, from 100 ms to 12 hours. The worker renews leases automatically, so this limits how
+         * long a hung process keeps messages from other workers. Default: the group's setting.
+         */
         public Builder lease(Duration time) {
             lease = Optional.of(time);
             return this;
         }
 
-        /** Default: true. */
+        /**
+         * Sets whether the worker may prefetch several messages with the same key. They are still processed in order.
+         * Default: true.
+         */
         public Builder keyRuns(boolean allowed) {
             keyRuns = allowed;
             return this;
@@ -108,7 +123,11 @@ public record WorkerConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException where the values do not fit together */
+        /**
+         * Builds the configuration.
+         *
+         * @throws IllegalArgumentException if a value is out of range or conflicts with another value
+         */
         public WorkerConfig build() {
             return new WorkerConfig(
                     group,

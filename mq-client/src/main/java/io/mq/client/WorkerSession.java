@@ -12,24 +12,30 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A worker's side of the conversation with the server, over one stream after the other.
+ * The client side of the queue protocol for one worker, across reconnects.
  *
- * <p>The prefetch is kept by credit. The server's own {@code prefetch} counts for one stream only, and would hand a worker
- * that is closing all that it releases again.
+ * <p>The prefetch limit is enforced through credit instead of the protocol's {@code prefetch} field. That field applies
+ * to a single stream, and would make the server redeliver released messages to a worker that is closing.
  *
- * <p>Confined to the loop, but for what says otherwise.
+ * <p>Confined to the event loop, except for methods marked as thread-safe.
  */
 final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall> {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
 
-    /** Never used up: messages alone are counted. */
+    /** An effectively unlimited byte credit. A worker limits only the number of messages. */
     private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
 
-    /** The server may notice the end of an earlier stream at any later time, and then cuts its leases to 2 s. */
+    /**
+     * The renewal interval for leases from an earlier stream. The server shortens those leases to 2 s whenever it
+     * notices that the stream has ended, which can happen at any time.
+     */
     private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
 
-    /** A renewal that is due after a third of the lease is thus sent before half of it. */
+    /**
+     * How often renewals are checked per lease duration. A renewal is due after a third of the lease, so it is sent
+     * before half has elapsed.
+     */
     private static final int CHECKS_PER_LEASE = 6;
 
     private final WorkerConfig config;
@@ -43,7 +49,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
 
     private String consumerId;
 
-    /** The shortest that the server has given; null before the first message. */
+    /** The shortest lease duration that the server has granted, or null before the first message. */
     private Duration shortestLease;
 
     private ClientLoop.Timer renewals = () -> {};
@@ -62,7 +68,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         this.consumerId = config.consumerId().orElse("");
     }
 
-    /** Completes when the first stream is open; fails if none is within the deadline. Safe for use by any thread. */
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. Thread-safe. */
     CompletableFuture<Void> open() {
         connection.loop().execute(stream::start);
         return stream.firstOutcome();
@@ -86,7 +92,10 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         call.start(init.build());
     }
 
-    /** Messages that are on their way when a call is cancelled lose an attempt, which is worse than a detour. */
+    /**
+     * A worker keeps a forwarded call instead of reconnecting to the leader, because cancelling a call costs its
+     * in-flight messages an attempt.
+     */
     @Override
     public boolean mindsDetours() {
         return false;
@@ -141,7 +150,10 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         }
     }
 
-    /** Sends and tells what there is, after whatever has happened. */
+    /**
+     * Runs after every event. Sends pending settlements and credit, reports results, and finishes a close once no
+     * leases remain.
+     */
     private void advance() {
         if (stream.isClosed()) {
             return;
@@ -185,7 +197,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         leases.interrupted();
     }
 
-    /** Ends when all that is held is settled, or after this time. Safe for use by any thread. */
+    /** Starts a graceful shutdown, which ends when all leases are settled or after {@code atMost}. Thread-safe. */
     void finish(Duration atMost) {
         threads.stop();
         connection.loop().later(() -> {
@@ -203,19 +215,23 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         silence.stop();
         renewals.cancel();
         inheritedRenewal.cancel();
-        // A half-close would release what was begun, and a message that hangs every worker would never die.
+        // Cancel the call if leases remain. A half-close would release them without using an attempt, so a message that
+        // hangs every worker would never be dead-lettered.
         stream.close(why, leases.isEmpty());
         leases.giveUp(why);
         threads.close();
         reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
     }
 
-    /** Safe for use by any thread. */
+    /** Returns a future that completes when the worker has stopped. Thread-safe. */
     CompletableFuture<Void> end() {
         return ended;
     }
 
-    /** Whether the end waits for the calling thread. Safe for use by any thread. */
+    /**
+     * Returns whether shutdown depends on the calling thread, which would deadlock if it waited for the shutdown.
+     * Thread-safe.
+     */
     boolean needsCurrentThread() {
         return threads.isCurrent() || reports.isCurrent() || connection.loop().isCurrent();
     }

@@ -1,7 +1,8 @@
 /**
- * The Java client of mq: {@link io.mq.client.MqClient} and what it gives out.
+ * The Java client for mq. Start with {@link io.mq.client.MqClient}, which creates producers, consumers, queue workers
+ * and the admin client.
  *
- * <p>Everything of a client that is not the application's own runs on one event loop, so what a class says is confined to
- * the loop needs no lock. The application's code (callbacks, listeners) runs elsewhere and may block.
+ * <p>Each client runs its network I/O and timers on one event loop thread, so internal classes that are confined to the
+ * event loop need no locks. Application callbacks and listeners run on other threads and may block.
  */
 package io.mq.client;
