@@ -8,7 +8,6 @@ public enum Cause {
     ATTEMPTS_EXHAUSTED,
     LEASE_EXPIRED;
 
-    /** Returns the lower-case name that users see. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -20,7 +20,6 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
     public static final int QUEUE_BYTES_MAX =
             Backlog.EMPTY_HEAP_BYTES + Backlog.MAPS_HEAP_BYTES + Slots.PAGE_HEAP_BYTES;
 
-    /** Returns the footprint of state that has a fixed size. */
     public static Footprint of(long bytes) {
         return new Footprint(bytes, bytes, 0, 0);
     }

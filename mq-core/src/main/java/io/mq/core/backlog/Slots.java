@@ -60,7 +60,6 @@ final class Slots {
         final long number;
         long nextDue = Expiry.NEVER;
 
-        /** Whether this page is in {@link Slots#changed}. */
         boolean isChanged;
 
         Page(long number) {
@@ -231,7 +230,6 @@ final class Slots {
         return Stream.iterate(next(status, offset), Objects::nonNull, slot -> next(status, slot.offset + 1));
     }
 
-    /** Returns all slots at or after an offset. */
     Stream<Slot> from(long offset) {
         return pages.tailMap(offset / PAGE_OFFSETS).values().stream()
                 .flatMap(page -> page.slots.subList(page.indexOf(offset), page.slots.size()).stream());

@@ -260,7 +260,6 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         return named(group).stream().anyMatch(ConsumerGroup::hasMembers);
     }
 
-    /** Returns the names of all groups that currently have members. */
     synchronized Set<String> names() {
         return groups.values().stream()
                 .filter(ConsumerGroup::hasMembers)

@@ -67,7 +67,6 @@ public record PartitionSlice(
         return (int) Math.max(0, fromOffset - slice.batches().get(0).baseOffset());
     }
 
-    /** Returns the result for a subscriber that accepted nothing. */
     public Taken nothing() {
         return new Taken(fromOffset, 0, 0, 0);
     }

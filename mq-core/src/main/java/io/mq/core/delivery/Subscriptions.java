@@ -374,7 +374,6 @@ public final class Subscriptions {
         return groups.hasMembers(group);
     }
 
-    /** Returns the names of all groups that currently have members. */
     public Set<String> groupsWithMembers() {
         return groups.names();
     }

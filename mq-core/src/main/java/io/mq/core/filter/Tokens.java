@@ -27,7 +27,6 @@ final class Tokens {
     private static final Pattern NUMBER = Pattern.compile(Values.DECIMAL + "[.\\w]*+");
     private static final Pattern SYMBOL = Pattern.compile("<>|<=|>=|!=|[-+*/=<>(),]");
 
-    /** The number of characters that an error message quotes from the filter. */
     private static final int EXCERPT_LENGTH = 20;
 
     private final String text;

@@ -20,7 +20,6 @@ public enum DeliveryState {
     /** Deleted by retention before it was delivered. */
     REMOVED;
 
-    /** Returns the lower-case name that users see. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

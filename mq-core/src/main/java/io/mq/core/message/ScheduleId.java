@@ -1,7 +1,5 @@
 package io.mq.core.message;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +13,6 @@ public final class ScheduleId {
         return place.log().topicId() + "-" + place.log().name() + "-" + place.offset();
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the id is malformed */
     public static Place parse(String id) {
         Matcher parts = FORM.matcher(id);
         if (!parts.matches()) {

@@ -47,12 +47,10 @@ public record Topic(
         return new PartitionId(id, partition);
     }
 
-    /** Returns the shard that holds a partition. */
     public int shardOf(int partition) {
         return shards == 1 ? 0 : placement.shardOf(partition);
     }
 
-    /** Returns a copy with a new partition count and configuration. */
     public Topic with(int newPartitions, TopicConfig newConfig) {
         return new Topic(id, name, newPartitions, newConfig, segmentBytes, createdAt, shards, placement);
     }

@@ -15,7 +15,6 @@ public record TopicKey(int topicId, long id, long masterKeyId, ByteBuffer wrappe
         this(topicId, id, masterKeyId, ByteBuffer.wrap(wrapped.clone()));
     }
 
-    /** Returns a view of the wrapped key that has its own position. */
     @Override
     public ByteBuffer wrapped() {
         return wrapped.duplicate();

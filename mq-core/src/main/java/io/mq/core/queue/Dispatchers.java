@@ -131,7 +131,6 @@ public final class Dispatchers {
                 .map(Membership.class::cast);
     }
 
-    /** Describes the open streams of a group, sorted by consumer id. */
     public List<MemberDescription> members(String group) {
         return streams(group)
                 .map(Membership::describe)

@@ -211,7 +211,6 @@ public final class Queues {
                 : List.of();
     }
 
-    /** Creates the error for a queue operation on a log group. */
     public static BrokerException logGroup(String group) {
         return BrokerException.of(
                 Reason.WRONG_ACK_MODE,

@@ -2,7 +2,6 @@ package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog.Outlook;
 import io.mq.core.backlog.Footprint;
-import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
@@ -126,7 +125,6 @@ public final class StateMemory {
         return -Math.floorDiv(-bytes, Footprint.MESSAGE_BYTES_MAX);
     }
 
-    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if there is no memory for more scheduled messages */
     public void requireRoomToSchedule() {
         if (scheduledBytes >= percent(SCHEDULED_PERCENT)) {
             throw account.refusal(
@@ -136,7 +134,6 @@ public final class StateMemory {
         requireBelow(FULL_PERCENT);
     }
 
-    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if there is no memory for an edit */
     void requireRoomToEdit() {
         requireBelow(OPTIONAL_PERCENT);
     }

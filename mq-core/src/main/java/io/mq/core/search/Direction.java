@@ -1,6 +1,6 @@
 package io.mq.core.search;
 
-/** Whether a search starts with the newest or the oldest messages. */
+/** The order in which a search visits messages. */
 public enum Direction {
     NEWEST,
     OLDEST
