@@ -23,6 +23,7 @@ public final class BatchBuilder {
     private int count;
     private boolean hasTtl;
 
+    /** Creates an empty builder whose batches are compressed with this codec. */
     public BatchBuilder(Compression compression) {
         this.compression = compression;
         clear();
@@ -93,6 +94,7 @@ public final class BatchBuilder {
         }
     }
 
+    /** Returns the number of records added since the last {@link #build}. */
     public int count() {
         return count;
     }

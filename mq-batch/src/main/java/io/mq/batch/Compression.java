@@ -13,8 +13,11 @@ import net.jpountz.lz4.LZ4Factory;
  * <p>A codec's {@link #number} is stored in the batch's attributes, so it must never change.
  */
 public enum Compression {
+    /** No compression. */
     NONE(0),
+    /** LZ4, which uses less CPU than {@code ZSTD}. */
     LZ4(1),
+    /** Zstandard, which usually produces smaller batches than {@code LZ4}. */
     ZSTD(2);
 
     /** The library's default level. It is as fast as the higher LZ4 levels, and its output is much smaller. */
@@ -26,6 +29,7 @@ public enum Compression {
         this.number = number;
     }
 
+    /** Returns the number that identifies this codec in a batch's attributes. */
     public int number() {
         return number;
     }

@@ -17,6 +17,7 @@ public final class Partitioner {
 
     private final AtomicInteger turn = new AtomicInteger();
 
+    /** Returns the partition for a message with this key, from 0 to {@code partitions - 1}. */
     public int choose(Optional<ByteBuffer> key, int partitions) {
         if (partitions == 1) {
             return 0;

@@ -26,6 +26,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** The name of the header that holds a message's time to live, in milliseconds. */
     public static final String TTL_HEADER = "mq.ttl";
 
+    /** A message header: a name and a text value. */
     public record Header(String name, String value) {}
 
     /** Returns the total size of the key, payload and headers. The message size limit applies to this value. */

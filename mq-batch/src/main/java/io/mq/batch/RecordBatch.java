@@ -188,10 +188,12 @@ public final class RecordBatch {
         return new int[] {Math.min(byFrame, byRegion), Math.max(byFrame, byRegion)};
     }
 
+    /** Returns the encoded size of the batch, including its header. */
     public int sizeInBytes() {
         return bytes.limit();
     }
 
+    /** Returns the offset of the first record. Valid only after {@link #stamp}. */
     public long baseOffset() {
         return bytes.getLong(BASE_OFFSET_AT);
     }
@@ -201,6 +203,7 @@ public final class RecordBatch {
         return baseOffset() + count();
     }
 
+    /** Returns the time at which the broker received the batch, in milliseconds since 1970. */
     public long appendTimeMillis() {
         return bytes.getLong(APPEND_TIME_AT);
     }
@@ -243,6 +246,7 @@ public final class RecordBatch {
         return bytes.getInt(LEADER_EPOCH_AT);
     }
 
+    /** Returns the number of records. */
     public int count() {
         return bytes.getInt(COUNT_AT);
     }

@@ -59,6 +59,7 @@ public final class Admin {
         return createTopic(name, partitions, TopicSettings.NONE);
     }
 
+    /** Returns a topic's settings, and the offsets and size of each of its partitions. */
     public CompletableFuture<TopicInfo> describeTopic(String name) {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(name).build();
@@ -204,7 +205,8 @@ public final class Admin {
     /**
      * Moves a group's committed offsets forward or backward. The change is atomic for all partitions in the same shard.
      *
-     * @param partition the partition to move, or empty for all partitions. A seek to an offset requires a partition.
+     * @param partition the partition to move, or empty for all partitions. A seek to an offset requires a partition if
+     *     the topic has more than one.
      * @param dryRun if true, returns the result without changing anything
      */
     public CompletableFuture<List<Sought>> seek(

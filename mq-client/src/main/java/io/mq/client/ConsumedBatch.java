@@ -79,6 +79,7 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
         return offset + records.size();
     }
 
+    /** Returns the number of messages, including malformed ones that the iterator skips. */
     public int count() {
         return records.size();
     }

@@ -42,6 +42,7 @@ public final class ConsumedMessage {
         return batch.partition();
     }
 
+    /** Returns the message's offset in its partition. To commit the message, commit this offset plus one. */
     public long offset() {
         return offset;
     }

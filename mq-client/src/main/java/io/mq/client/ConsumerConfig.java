@@ -118,6 +118,7 @@ public record ConsumerConfig(
             return this;
         }
 
+        /** Sets a listener that is notified when partitions are assigned, revoked or lost. Default: none. */
         public Builder rebalanceListener(RebalanceListener listener) {
             rebalanceListener = listener;
             return this;

@@ -25,6 +25,7 @@ public final class LeasedMessage extends MessageContent {
         return proto.getOffset();
     }
 
+    /** Returns the message's partition and offset, in the form that {@link QueueAdmin} accepts. */
     public MessagePlace place() {
         return new MessagePlace(partition(), offset());
     }

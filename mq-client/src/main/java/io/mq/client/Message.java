@@ -96,6 +96,7 @@ public final class Message {
         return new Message(record, number);
     }
 
+    /** Returns the partition set with {@link #toPartition}, or empty if the producer chooses the partition. */
     public OptionalInt partition() {
         return partition == ANY_PARTITION ? OptionalInt.empty() : OptionalInt.of(partition);
     }

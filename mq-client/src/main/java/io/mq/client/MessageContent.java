@@ -44,6 +44,7 @@ public sealed class MessageContent permits LeasedMessage {
         return key.map(ByteString::asReadOnlyByteBuffer);
     }
 
+    /** Returns the headers as an unmodifiable map. */
     public Map<String, String> headers() {
         return headers;
     }

@@ -55,6 +55,7 @@ public final class MqException extends RuntimeException {
         this.metadata = metadata;
     }
 
+    /** Returns the gRPC status code, which gives the general category of the error. */
     public Status.Code code() {
         return code;
     }

@@ -68,6 +68,7 @@ public record ProducerConfig(
         return builder(topic).build();
     }
 
+    /** Returns a builder for a producer of this topic, initialized with the defaults. */
     public static Builder builder(String topic) {
         return new Builder(topic);
     }
@@ -90,11 +91,13 @@ public record ProducerConfig(
             this.topic = topic;
         }
 
+        /** Sets the minimum durability of an acknowledged message. Default: the strongest that the server supports. */
         public Builder durability(Durability least) {
             durability = Optional.of(least);
             return this;
         }
 
+        /** Sets the codec with which each batch is compressed. Default: {@link Compression#NONE}. */
         public Builder compression(Compression codec) {
             compression = codec;
             return this;

@@ -142,6 +142,7 @@ public final class QueueAdmin {
         return send(request);
     }
 
+    /** Returns the progress of the current or last redrive. */
     public CompletableFuture<RedriveProgress> redriveProgress() {
         return send(job(Action.SHOW));
     }
@@ -151,6 +152,7 @@ public final class QueueAdmin {
         return send(job(Action.STOP));
     }
 
+    /** Resumes a redrive that was paused with {@link #stopRedrive}. */
     public CompletableFuture<RedriveProgress> resumeRedrive() {
         return send(job(Action.RESUME));
     }

@@ -9,12 +9,16 @@ package io.mq.client;
  */
 public record RedriveProgress(State state, long redriven, long remaining) {
 
+    /** The state of a redrive. */
     public enum State {
         /** No redrive has been started. */
         NONE,
         RUNNING,
+        /** The redrive is paused and can be resumed. */
         STOPPED,
+        /** The redrive was cancelled. Messages that it had not reached stay dead or parked. */
         CANCELLED,
+        /** The redrive has returned all its messages to the queue. */
         FINISHED,
         /** A state from a newer server that this client does not know. */
         UNKNOWN

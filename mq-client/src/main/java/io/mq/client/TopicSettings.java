@@ -38,11 +38,13 @@ public record TopicSettings(
         this(retention, retentionBytes, messageBytesMax, validateCompressed, Optional.empty(), Optional.empty());
     }
 
+    /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
     public TopicSettings withTtl(Duration time) {
         return new TopicSettings(
                 retention, retentionBytes, messageBytesMax, validateCompressed, Optional.of(time), keepUnsettled);
     }
 
+    /** Returns a copy that sets whether retention keeps messages that a queue group has not settled. */
     public TopicSettings withKeepUnsettled(boolean keep) {
         return new TopicSettings(
                 retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep));

@@ -118,6 +118,7 @@ public record WorkerConfig(
             return this;
         }
 
+        /** Sets a listener that receives the result of each settlement. Default: none. */
         public Builder settlementListener(SettlementListener listener) {
             settlementListener = listener;
             return this;
