@@ -132,6 +132,7 @@ final class SendBuffers {
 
         @Override
         public void sendMessage(A message) {
+            int earlierReadyBytes = readyBytes;
             int allowed = Math.min(wantedReadyBytes, readyBytesMax());
             // gRPC calls onReady when the queue drains below the threshold, but not when the threshold rises above the
             // queue.
@@ -151,7 +152,9 @@ final class SendBuffers {
                     add(this, bytes);
                 }
             } else if (!isReady()) {
-                add(this, bytes + MESSAGE_OVERHEAD_BYTES + (charged == 0 ? earlierUnsent(before) : 0));
+                add(
+                        this,
+                        bytes + MESSAGE_OVERHEAD_BYTES + (charged == 0 ? earlierUnsent(before, earlierReadyBytes) : 0));
                 if (isShort() && readyBytes > SHORT_READY_BYTES) {
                     useThreshold(SHORT_READY_BYTES);
                 }
@@ -161,8 +164,8 @@ final class SendBuffers {
         }
 
         /** gRPC tells only that less than the threshold was unsent before this message. */
-        private long earlierUnsent(long earlierBytes) {
-            long bytes = Math.min(readyBytes, earlierBytes);
+        private long earlierUnsent(long earlierBytes, int earlierReadyBytes) {
+            long bytes = Math.min(earlierReadyBytes, earlierBytes);
             return bytes == 0 ? 0 : bytes + MESSAGE_OVERHEAD_BYTES * (bytes * messages / earlierBytes);
         }
 

@@ -6,6 +6,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.command.Levels;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.FairExecutor;
 import io.mq.core.delivery.SliceOpener;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
@@ -190,7 +191,7 @@ final class BrokerAssembly {
 
     private DeliveryContext deliveryContext(StateView state) {
         return new DeliveryContext(
-                threads.delivery(),
+                new FairExecutor(threads.delivery()),
                 new AppendWaiters(),
                 platform.clock(),
                 platform.nanoClock(),

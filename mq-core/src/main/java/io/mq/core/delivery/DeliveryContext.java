@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -22,6 +23,7 @@ import java.util.function.LongSupplier;
  * @param batches the cache for readers that consume a few messages at a time
  * @param readBuffers reusable buffers for data that the subscriber does not retain
  * @param openedBuffers reusable output buffers for decryption, which needs a second buffer
+ * @param activeSubscriptions the number of subscriptions that are scheduled or running
  */
 public record DeliveryContext(
         Executor executor,
@@ -33,7 +35,8 @@ public record DeliveryContext(
         SliceOpener opener,
         BatchCache batches,
         ReadBuffers readBuffers,
-        ReadBuffers openedBuffers) {
+        ReadBuffers openedBuffers,
+        AtomicInteger activeSubscriptions) {
 
     public DeliveryContext(
             Executor executor,
@@ -54,7 +57,8 @@ public record DeliveryContext(
                 opener,
                 new BatchCache(opener, batchCache),
                 new ReadBuffers(),
-                new ReadBuffers());
+                new ReadBuffers(),
+                new AtomicInteger());
     }
 
     /**

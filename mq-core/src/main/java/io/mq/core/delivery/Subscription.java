@@ -46,6 +46,12 @@ public final class Subscription {
      */
     private static final int SOCKET_RUN_MESSAGES_MAX = 64;
 
+    /** This many subscriptions can each have a full run without a noticeable delay for the last one. */
+    private static final int UNCROWDED_SUBSCRIPTIONS_MAX = 32;
+
+    /** While more are active, a subscription with a larger backlog waits for its turn in the {@link FairExecutor}. */
+    private static final int IMMEDIATE_BACKLOG_MAX = 8;
+
     private static final int IDLE = 0;
     private static final int SCHEDULED = 1;
     private static final int RUNNING = 2;
@@ -229,6 +235,7 @@ public final class Subscription {
             }
             if (state.compareAndSet(now, now == IDLE ? SCHEDULED : RUNNING_AND_SIGNALLED)) {
                 if (now == IDLE) {
+                    context.activeSubscriptions().incrementAndGet();
                     schedule();
                 }
                 return;
@@ -240,12 +247,12 @@ public final class Subscription {
         Optional<Executor> socket = subscriber.socket();
         boolean isTaken = socket.isPresent() && controls.isEmpty() && isTaken(socket.get(), this::runOnSocket);
         if (!isTaken) {
-            scheduleInPool();
+            scheduleInPool(() -> runInPool(true));
         }
     }
 
-    private void scheduleInPool() {
-        if (!isTaken(context.executor(), this::runInPool)) {
+    private void scheduleInPool(Runnable task) {
+        if (!isTaken(context.executor(), task)) {
             // The broker is shutting down, and the protocol layer notifies the subscribers.
             LOG.log(Level.DEBUG, "A subscription was to run after the end");
         }
@@ -260,16 +267,34 @@ public final class Subscription {
         }
     }
 
-    private void runInPool() {
+    /** @param isFirst whether this run follows a signal, so that it was not queued by its backlog */
+    private void runInPool(boolean isFirst) {
         run(() -> {
             runControls();
-            return !hasEnded && send(RUN_MESSAGES_MAX, reader -> OptionalInt.of(reader.sendSome(subscriber, context)));
+            return (isFirst && mustWaitForTurn())
+                    || send(RUN_MESSAGES_MAX, reader -> OptionalInt.of(reader.sendSome(subscriber, context)));
         });
     }
 
     private void runOnSocket() {
         run(() -> !controls.isEmpty()
-                || !hasEnded && send(SOCKET_RUN_MESSAGES_MAX, reader -> reader.sendNewest(subscriber, context)));
+                || mustWaitForTurn()
+                || send(SOCKET_RUN_MESSAGES_MAX, reader -> reader.sendNewest(subscriber, context)));
+    }
+
+    private boolean mustWaitForTurn() {
+        return context.activeSubscriptions().get() > UNCROWDED_SUBSCRIPTIONS_MAX
+                && backlog() > IMMEDIATE_BACKLOG_MAX
+                && subscriber.isReady();
+    }
+
+    /** The number of messages not yet sent. A subscription that has ended has no readers, and so no backlog. */
+    private long backlog() {
+        long backlog = 0;
+        for (PartitionReader reader : inTurn) {
+            backlog += Math.max(0, reader.end() - reader.position());
+        }
+        return backlog;
     }
 
     /** @param work returns true if more work remains, which is then scheduled in the shared pool */
@@ -283,8 +308,10 @@ public final class Subscription {
         } finally {
             if (hasMore) {
                 state.set(SCHEDULED);
-                scheduleInPool();
-            } else if (!state.compareAndSet(RUNNING, IDLE)) {
+                scheduleInPool(new FairExecutor.CatchUp(backlog(), () -> runInPool(false)));
+            } else if (state.compareAndSet(RUNNING, IDLE)) {
+                context.activeSubscriptions().decrementAndGet();
+            } else {
                 state.set(SCHEDULED);
                 schedule();
             }

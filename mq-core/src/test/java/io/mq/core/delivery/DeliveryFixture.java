@@ -49,7 +49,7 @@ final class DeliveryFixture {
 
     static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
-    static final int SUBSCRIPTIONS_MAX = 20;
+    static final int SUBSCRIPTIONS_MAX = 120;
     static final int GROUPS_MAX = 3;
     static final int MEMBERS_MAX = 4;
 

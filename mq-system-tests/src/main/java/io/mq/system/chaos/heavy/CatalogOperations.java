@@ -179,6 +179,7 @@ final class CatalogOperations {
                         MessageQueueServiceGrpc.getSubscribeMethod(), List.of(subscribe), time, any -> true));
             }
         });
+        SlowClientOperations.catchUp(app, dice);
     }
 
     static void manyRoles(Application app, Dice dice) {

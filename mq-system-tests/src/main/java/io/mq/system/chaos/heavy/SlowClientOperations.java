@@ -1,18 +1,26 @@
 package io.mq.system.chaos.heavy;
 
+import io.mq.batch.Compression;
+import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.Record;
+import io.mq.proto.SubscribeRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Operations whose clients read and publish large messages through a {@link SlowLink}. */
+/** Operations whose clients are slow, pause or go silent. */
 final class SlowClientOperations {
 
     private static final int CLIENTS_MAX = 32;
     private static final int MESSAGES = 8;
     private static final int FAST_BYTES_PER_SECOND = 1 << 30;
     private static final Duration STREAM_TIME = Duration.ofMinutes(1);
+
+    private static final int PAUSED_STREAMS_MAX = 1500;
+    private static final int STREAMS_PER_CONNECTION = 100;
+    private static final Duration PAUSE = Duration.ofSeconds(3);
 
     private SlowClientOperations() {}
 
@@ -27,6 +35,31 @@ final class SlowClientOperations {
         int bytesMax = 1024 + dice.upTo(1 << 20);
         app.begins("links that go silent after %d bytes".formatted(bytesMax));
         run(app, dice, FAST_BYTES_PER_SECOND, bytesMax);
+    }
+
+    /** Many subscribers stop reading, and then all resume at the same moment with a backlog. */
+    static void catchUp(Application app, Dice dice) {
+        Round round = app.round();
+        Topic topic = app.createTopic("-backlog", 1);
+        int streams = dice.upTo(PAUSED_STREAMS_MAX);
+        int backlog = dice.upTo(Reader.MESSAGES_MAX);
+        app.begins("%d subscribers that resume %d messages behind".formatted(streams, backlog));
+        topic.publish(0, Topic.batch(Compression.NONE, backlog, i -> Topic.message(dice.bytes(500))));
+        List<Api> connections = Stream.generate(() -> round.own(new Api(app.node())))
+                .limit(streams / STREAMS_PER_CONNECTION + 1)
+                .toList();
+        SubscribeRequest subscribe =
+                SubscribeRequest.newBuilder().setTopic(topic.name()).build();
+        long resumeNanos = System.nanoTime() + PAUSE.toNanos();
+        app.inParallel(
+                streams,
+                streams,
+                dice,
+                (i, own) -> round.send(() -> connections.get(i / STREAMS_PER_CONNECTION).stream(
+                        MessageQueueServiceGrpc.getSubscribeMethod(), List.of(subscribe), STREAM_TIME, message -> {
+                            round.pause(Duration.ofNanos(resumeNanos - System.nanoTime()));
+                            return message.getOffset() < backlog - 1;
+                        })));
     }
 
     private static void run(Application app, Dice dice, int bytesPerSecond, long bytesMax) {

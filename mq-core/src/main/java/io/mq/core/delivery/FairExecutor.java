@@ -1,0 +1,60 @@
+package io.mq.core.delivery;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/**
+ * Shares the delivery threads between readers with small and large backlogs. There is one FIFO queue for each power of
+ * two of the backlog, and the queues take turns. With a single queue, a reader that is one message behind would wait
+ * until each of thousands of readers that are catching up has had its turn.
+ *
+ * <p>Thread-safe.
+ */
+public final class FairExecutor implements Executor {
+
+    /** A task of a reader that is {@code backlog} messages behind. Any other task counts as having no backlog. */
+    record CatchUp(long backlog, Runnable task) implements Runnable {
+        @Override
+        public void run() {
+            task.run();
+        }
+    }
+
+    private final Executor pool;
+
+    /** Indexed by the bit length of the backlog. Guarded by {@code this}. */
+    private final List<Queue<Runnable>> queues =
+            Stream.<Queue<Runnable>>generate(ArrayDeque::new).limit(Long.SIZE).toList();
+
+    /** The queues that are not empty, in the order of their turns. Guarded by {@code this}. */
+    private final Queue<Queue<Runnable>> turns = new ArrayDeque<>();
+
+    /** @param pool must not run a task on the thread that submits it */
+    public FairExecutor(Executor pool) {
+        this.pool = pool;
+    }
+
+    @Override
+    public synchronized void execute(Runnable task) {
+        // The pool is called first, so that a task that it rejects is not queued.
+        pool.execute(() -> next().run());
+        long backlog = task instanceof CatchUp catchUp ? catchUp.backlog() : 0;
+        Queue<Runnable> queue = queues.get(Long.SIZE - Long.numberOfLeadingZeros(backlog));
+        if (queue.isEmpty()) {
+            turns.add(queue);
+        }
+        queue.add(task);
+    }
+
+    private synchronized Runnable next() {
+        Queue<Runnable> queue = turns.remove();
+        Runnable task = queue.remove();
+        if (!queue.isEmpty()) {
+            turns.add(queue);
+        }
+        return task;
+    }
+}
