@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The route of a cluster with one shard. There a node that does not lead passes clients' calls on, but it serves administrators
- * itself, so only what their calls propose goes to the leader.
+ * The proposal route of a single-shard cluster. In such a cluster a follower forwards client calls to the leader, but
+ * serves administrative calls itself. Only the commands of administrative calls therefore use this route.
  */
 public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
 

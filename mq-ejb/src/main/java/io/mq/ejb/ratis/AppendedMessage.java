@@ -3,12 +3,15 @@ package io.mq.ejb.ratis;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** A message that the engine is to append to a log. It knows whether the engine has begun to. */
+/** A message submitted to Ratis. Records whether Ratis has started to append the message to the Raft log. */
 abstract class AppendedMessage implements Message {
 
     private final ByteString content;
 
-    /** Whether the engine has begun to append it. From then on, nobody can rule out that it will be committed. */
+    /**
+     * Whether Ratis has started to append the message. From then on, the message may be committed even if the request
+     * fails.
+     */
     private volatile boolean isAppended;
 
     AppendedMessage(ByteString content) {
@@ -20,7 +23,7 @@ abstract class AppendedMessage implements Message {
         return content;
     }
 
-    /** Says that the engine begins to append it. */
+    /** Records that Ratis is starting to append the message. */
     final void appended() {
         isAppended = true;
     }

@@ -13,25 +13,27 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 
 /**
- * Presents mq's checkpoints to Ratis as snapshots without files. One instance lasts for all openings of a shard's log.
+ * Presents mq's checkpoints to Ratis as snapshots without files. The same instance is used when a shard's Raft log is
+ * reopened.
  *
- * <p>Ratis learns of a checkpoint only where it expects a new snapshot: when it opens the log, takes a snapshot, or has installed
- * one. So its snapshot is never ahead of what it has applied, and it purges no entry that it has yet to apply.
+ * <p>Ratis learns of a checkpoint only when it expects a new snapshot: when it opens the log, takes a snapshot, or has
+ * installed a snapshot. The snapshot is therefore never ahead of the applied index, and Ratis never purges an unapplied
+ * entry.
  *
- * <p>Safe for use by several threads.
+ * <p>Thread-safe.
  */
 final class CheckpointPosition implements StateMachineStorage {
 
     /** The position before a log's first entry. */
     static final TermIndex NONE = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
 
-    /** Of the newest checkpoint on disk. Guarded by {@code this}, as is {@link #purgeIndexMax}. */
+    /** The position of the newest checkpoint on disk. Guarded by {@code this}, as is {@link #purgeIndexMax}. */
     private TermIndex durable = NONE;
 
     /** Followers still need the entries after this index. */
     private long purgeIndexMax = RaftLog.INVALID_LOG_INDEX;
 
-    /** What Ratis takes for its latest snapshot. */
+    /** The position that is reported to Ratis as the latest snapshot. */
     private volatile TermIndex reported = NONE;
 
     private record Snapshot(TermIndex getTermIndex) implements SnapshotInfo {
@@ -45,7 +47,7 @@ final class CheckpointPosition implements StateMachineStorage {
         advance(position);
     }
 
-    /** Records that a checkpoint on disk holds everything up to this position. */
+    /** Records that a checkpoint on disk covers all entries up to this position. */
     synchronized void advance(LogPosition position) {
         if (!position.equals(LogPosition.START) && position.index() > durable.getIndex()) {
             durable = TermIndex.valueOf(position.term(), position.index());
@@ -56,15 +58,15 @@ final class CheckpointPosition implements StateMachineStorage {
         return durable;
     }
 
-    /** Keeps the entries after this index in the log, even where a checkpoint holds them. */
+    /** Keeps the entries after this index in the log, even if a checkpoint covers them. */
     synchronized void retainAfter(long index) {
         purgeIndexMax = index;
     }
 
     /**
-     * Has Ratis continue after the checkpoint, or after what the replica has applied if that is more.
+     * Makes Ratis resume after the checkpoint or after the last applied entry, whichever is later.
      *
-     * @return the last entry that Ratis is not to apply
+     * @return the last entry that Ratis must skip
      */
     synchronized TermIndex resumeAfter(TermIndex applied) {
         reported = applied.getIndex() > durable.getIndex() ? applied : durable;
@@ -72,11 +74,12 @@ final class CheckpointPosition implements StateMachineStorage {
     }
 
     /**
-     * Advances the snapshot as far as the log may be purged. A checkpoint that is ahead of Ratis was fetched from a leader, and is
-     * left for Ratis to install. The snapshot never moves back: Ratis would close the log.
+     * Advances the snapshot as far as the log may be purged. A checkpoint that is ahead of the applied index was
+     * fetched from a leader, and is left for Ratis to install. The snapshot never moves backwards, because Ratis would
+     * then close the log.
      *
-     * @param terms gives the term of an applied entry
-     * @return the index up to which Ratis is to purge; {@link RaftLog#INVALID_LOG_INDEX} to purge nothing
+     * @param terms looks up the term of an applied entry
+     * @return the index up to which Ratis may purge, or {@link RaftLog#INVALID_LOG_INDEX} to purge nothing
      */
     synchronized long takeSnapshot(long appliedIndex, LongFunction<OptionalLong> terms) {
         long index = Math.min(durable.getIndex(), purgeIndexMax);
@@ -100,16 +103,16 @@ final class CheckpointPosition implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) {
-        // Nothing of it is in the engine's directory.
+        // Checkpoints are stored outside the Ratis directory.
     }
 
     @Override
     public void format() {
-        // Nothing of it is in the engine's directory.
+        // Checkpoints are stored outside the Ratis directory.
     }
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {
-        // A checkpoint replaces the one before it.
+        // Each checkpoint replaces the previous checkpoint, so there is nothing to clean up.
     }
 }

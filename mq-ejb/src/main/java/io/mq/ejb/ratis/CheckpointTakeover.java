@@ -3,14 +3,20 @@ package io.mq.ejb.ratis;
 import java.time.Duration;
 
 /**
- * How far a replica is with a leader's checkpoint. Ratis 3.2.2 refuses all entries from when a leader asks for one, and hears
- * that it is in place only when a leader asks once more. Nobody does so who takes the replica for one that the log suffices for.
+ * Tracks a follower's progress in installing a snapshot from the leader.
  *
- * <p>Safe for use by any thread.
+ * <p>Once a leader has requested an installation, Ratis 3.2.2 rejects all appends. It notices that the snapshot is
+ * installed only when a leader repeats the request. A leader that can serve the follower from its log never repeats the
+ * request, so the follower must detect this case and reopen its log.
+ *
+ * <p>Thread-safe.
  */
 final class CheckpointTakeover {
 
-    /** A leader that asks does so with each heartbeat. */
+    /**
+     * How long to wait for the leader to repeat its request. A leader that wants a snapshot installed repeats the
+     * request with each heartbeat.
+     */
     private static final Duration ASKED_WITHIN = Duration.ofSeconds(5);
 
     private enum Stage {
@@ -33,7 +39,7 @@ final class CheckpointTakeover {
         inPlaceNanos = System.nanoTime();
     }
 
-    /** Says that the engine has heard of the checkpoint, or that none has come. */
+    /** Records that Ratis has noticed the installed snapshot, or that no snapshot was installed. */
     synchronized void end() {
         stage = Stage.NONE;
     }
@@ -42,7 +48,10 @@ final class CheckpointTakeover {
         return stage != Stage.NONE;
     }
 
-    /** Whether the engine would wait for ever. */
+    /**
+     * Returns whether the snapshot is installed but no leader has repeated its request, so that Ratis would wait
+     * forever.
+     */
     synchronized boolean isAbandoned() {
         return stage == Stage.IN_PLACE && System.nanoTime() - inPlaceNanos > ASKED_WITHIN.toNanos();
     }

@@ -2,7 +2,10 @@ package io.mq.ejb.ratis;
 
 import java.io.IOException;
 
-/** What this replica may have acknowledged cannot be read any more. Names the file, the place and the next step. */
+/**
+ * Thrown when Raft log data that this replica may have acknowledged is unreadable. The message gives the file, the
+ * position and the remedy.
+ */
 public final class DamagedLogException extends IOException {
 
     DamagedLogException(String message) {

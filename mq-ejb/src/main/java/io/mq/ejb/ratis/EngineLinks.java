@@ -8,25 +8,25 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * The engine's connections to other nodes, which it would open too late by itself.
+ * Opens Ratis's connections to other nodes earlier than Ratis would by itself.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class EngineLinks {
 
     private final RatisNode node;
     private final String shard;
 
-    /** @param shard by which nodes are asked something */
+    /** @param shard the shard to which the connection-opening requests are addressed */
     public EngineLinks(RatisNode node, String shard) {
         this.node = node;
         this.shard = shard;
     }
 
-    /** Has the engine connect at once to a replica that is there again, instead of waiting longer and longer. */
+    /** Makes Ratis reconnect immediately to a replica that has returned, instead of waiting for its backoff. */
     public void reconnect(String peerId) {
-        // The engine waits 3 s for each of two old connections to end well, which they do not where somebody was cut
-        // off. It does not wait where the thread is interrupted.
+        // Ratis waits 3 s for each of two old connections to close cleanly, which never happens after a network
+        // partition. It skips the wait if the thread is interrupted.
         Thread.currentThread().interrupt();
         try {
             node.server()
@@ -38,8 +38,8 @@ public final class EngineLinks {
     }
 
     /**
-     * Asks another replica something, for the engine to have a connection to it when it needs its vote. Opening the first one
-     * may take longer than an election does.
+     * Sends a dummy request to another replica, so that Ratis is already connected when it needs that replica's vote.
+     * Opening the first connection can take longer than an election.
      */
     public void connect(String peerId) throws IOException {
         RaftServer server = node.server();

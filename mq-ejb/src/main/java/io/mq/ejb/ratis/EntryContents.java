@@ -21,21 +21,25 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * What was proposed to one log, wherever it is kept: small entries in the engine's files, those with many messages in a
- * {@link PayloadLog}, and the largest in {@link LargeEntries}. The engine writes an entry once its payload is on the disk.
+ * Stores and reads the contents of one Raft log's entries. Small entries are in the Ratis segment files, entries with
+ * many messages are in a {@link PayloadLog}, and the largest are in {@link LargeEntries}. Ratis writes an entry only
+ * after its payload is on disk.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class EntryContents implements StateMachine.DataApi {
 
     private static final Logger LOG = System.getLogger(EntryContents.class.getName());
 
-    /** To begin a file takes a force of its directory; a file is given up as a whole. */
+    /** The size of a payload file. Smaller files need more directory fsyncs; larger files free their space later. */
     private static final int PAYLOAD_FILE_BYTES = 16 << 20;
 
     private static final long CLOSE_SECONDS_MAX = 10;
 
-    /** Ratis does not report the end of a purge. What it deletes later than this is found after the next checkpoint. */
+    /**
+     * How long to wait for a purge, since Ratis does not report its completion. A slower purge is noticed after the
+     * next checkpoint.
+     */
     private static final long PURGE_MILLIS = 100;
 
     private final Disk disk;
@@ -45,13 +49,13 @@ final class EntryContents implements StateMachine.DataApi {
     private final StateMachine.DataApi beforeForce;
     private final Consumer<Throwable> onDamage;
 
-    /** The log has forgotten all entries before this index. */
+    /** All entries before this index have been purged. */
     private volatile long first;
 
     /**
-     * @param directory of all logs of the node
-     * @param beforeForce is asked before each force of the engine's files
-     * @param onDamage is told where a payload that a follower needs is damaged
+     * @param directory the parent directory of all Raft logs of this node
+     * @param beforeForce called before each fsync of the Ratis segment files
+     * @param onDamage called when a payload that a follower needs is corrupt
      */
     EntryContents(
             Disk disk, Path directory, String shard, StateMachine.DataApi beforeForce, Consumer<Throwable> onDamage)
@@ -68,7 +72,7 @@ final class EntryContents implements StateMachine.DataApi {
         return large;
     }
 
-    /** What was proposed, for an entry that the log has. */
+    /** Returns the proposed bytes of an entry that is in the log. */
     ByteString of(LogEntryProto entry) throws IOException {
         if (!Payloads.isApart(entry)) {
             return large.content(entry);
@@ -94,10 +98,10 @@ final class EntryContents implements StateMachine.DataApi {
     /**
      * {@inheritDoc}
      *
-     * <p>A failure is thrown. Over one in the answer the engine ends the log, though the entry may just have been forgotten, or
-     * the thread been interrupted because this replica leads no more.
+     * <p>Throws on failure, because a failed future would make Ratis close the log. The cause may be harmless: the
+     * entry was just purged, or the thread was interrupted because this replica lost leadership.
      *
-     * @param transaction has the payload until the entry is applied; may be null
+     * @param transaction holds the payload until the entry is applied; may be null
      */
     @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry, TransactionContext transaction) {
@@ -117,18 +121,18 @@ final class EntryContents implements StateMachine.DataApi {
         return beforeForce.flush(index);
     }
 
-    /** What the entries have on the disk beside the engine's files. */
+    /** Returns the bytes stored outside the Ratis segment files. */
     long bytes() throws IOException {
         return payloads.bytes() + large.bytes();
     }
 
     /**
-     * Gives up, a little later, what belongs to entries that the engine has deleted.
+     * Releases the contents of the entries that Ratis has purged, after a short delay.
      *
-     * @param current where the engine's files are
-     * @param start the first index that the checkpoint does not hold
-     * @param last index in the log
-     * @return completes when that is done; never, if this is closed first
+     * @param current the directory of the Ratis segment files
+     * @param start the first index that the checkpoint does not cover
+     * @param last the last index in the log
+     * @return a future that completes after the cleanup, or never if this object is closed first
      */
     CompletableFuture<Void> forget(Path current, long start, long last) {
         Executor afterPurge = CompletableFuture.delayedExecutor(PURGE_MILLIS, TimeUnit.MILLISECONDS, writer);
@@ -146,7 +150,10 @@ final class EntryContents implements StateMachine.DataApi {
                 afterPurge);
     }
 
-    /** The engine forces no deletion: after a power cut it would have entries again, and no content for them. */
+    /**
+     * Fsyncs the Ratis directory before releasing contents. Ratis does not fsync its deletions, so a power failure
+     * could otherwise bring back entries whose contents are gone.
+     */
     private void forgetDeleted(Path current, long start, long last) throws IOException {
         long kept = Math.min(start, new LogFiles(disk).firstIndex(current).orElse(start));
         if (kept > first) {
@@ -157,7 +164,7 @@ final class EntryContents implements StateMachine.DataApi {
         large.forget(first, last);
     }
 
-    /** Returns when nothing is written any more. To be called when the engine has closed the log for good. */
+    /** Waits for pending writes to finish. Call this after Ratis has closed the log for the last time. */
     void close() {
         ClusterThreads.stop(writer, CLOSE_SECONDS_MAX);
     }

@@ -9,7 +9,10 @@ import java.util.UUID;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** A proposal of another node. That node applies it when the log brings it, and answers its callers. */
+/**
+ * A proposal that another node has forwarded to the leader. The originating node responds to its callers when it
+ * applies the committed entry.
+ */
 public final class ForeignProposal extends AppendedMessage {
 
     private final String shard;
@@ -27,17 +30,17 @@ public final class ForeignProposal extends AppendedMessage {
         return shard;
     }
 
-    /** The node that has proposed it, as the log's entry names that node. */
+    /** Returns the client id that identifies the originating node in the log entry. */
     ClientId client() {
         return client;
     }
 
-    /** The number that the entry has with that node. */
+    /** Returns the call id that the originating node assigned to the entry. */
     long call() {
         return call;
     }
 
-    /** @param entry whose remaining bytes are proposed */
+    /** @param entry a buffer whose remaining bytes are the proposal */
     static byte[] encode(String shard, ClientId client, long call, ByteBuffer entry) {
         byte[] name = shard.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(Short.BYTES + name.length + 3 * Long.BYTES + entry.remaining())

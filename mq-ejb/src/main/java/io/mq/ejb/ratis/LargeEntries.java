@@ -20,42 +20,45 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The content of those entries of a log that are too large for the engine's files: each has a file of its own, and the engine
- * keeps a stand-in of a few bytes. Ratis 3.2.2 would need a buffer as large as the largest entry for each log, and several
- * times an entry's size to read it back (docs/decisions/0017).
+ * Stores the contents of Raft log entries that are too large for the Ratis segment files. Each such entry has its own
+ * file, and the Raft log holds a placeholder of a few bytes. Otherwise Ratis 3.2.2 would need a buffer of the largest
+ * entry's size for each log, and several times that size to read the entry back (docs/decisions/0017).
  *
- * <p>A file is on the disk before the log gets the stand-in, and is deleted when the log has forgotten that.
+ * <p>A file is fsynced before its placeholder is appended, and deleted after the placeholder is purged.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LargeEntries implements LargeContents {
 
-    /** The content's length and checksum. What nodes propose is never as short. */
+    /** The size of a placeholder, which holds the content's length and checksum. A real proposal is always longer. */
     private static final int STAND_IN_BYTES = 2 * Integer.BYTES;
 
     private static final int PIECE_BYTES = 1 << 20;
 
     private static final String UNFINISHED = ".tmp";
 
-    /** The index of a file whose entry is not in the log yet. */
+    /** The index recorded for a file whose entry is not in the log yet. */
     private static final long NOT_APPENDED = Long.MAX_VALUE;
 
-    /** The index of a file that was there at the start: its entry is in the log of then, or in none. */
+    /** The index recorded for a file found at startup. Its entry, if any, was already in the log at that time. */
     private static final long FOUND = -1;
 
     private final Disk disk;
     private final Path directory;
 
-    /** For each file the last index that its entry may have in the log. */
+    /** For each file, the highest log index that its entry can have. */
     private final Map<Path, Long> lastIndexes = new ConcurrentHashMap<>();
 
-    /** The size of the largest entry that the engine's files take. */
+    /** The size of the largest entry that is stored directly in the Ratis segment files. */
     private volatile int entryBytesMax;
 
-    /** What was proposed last, for as long as somebody else keeps it in memory: it is sent to others then. */
+    /**
+     * The most recently stored content, weakly referenced. While it is in memory, followers are served without a file
+     * read.
+     */
     private volatile Proposed lastProposed = new Proposed(Path.of(""), new WeakReference<>(null));
 
-    /** What a leader is sending in pieces; null where it sends nothing. Guarded by {@code this}. */
+    /** The file that is being received from the leader in chunks, or null. Guarded by {@code this}. */
     private Unfinished unfinished;
 
     private record Proposed(Path file, WeakReference<ByteString> content) {}
@@ -65,7 +68,7 @@ final class LargeEntries implements LargeContents {
         this.directory = directory;
     }
 
-    /** @param directory for this log alone; may be missing */
+    /** @param directory a directory used only by this log; need not exist */
     static LargeEntries open(Disk disk, Path directory) throws IOException {
         LargeEntries entries = new LargeEntries(disk, directory);
         for (Path file : disk.list(directory)) {
@@ -78,12 +81,12 @@ final class LargeEntries implements LargeContents {
         return entries;
     }
 
-    /** Says how large an entry may be that the engine's files take. To be called before there are entries. */
+    /** Sets the size above which an entry gets its own file. Must be called before any entry is stored. */
     void keepFrom(int bytes) {
         entryBytesMax = bytes;
     }
 
-    /** A file that gets its name once all is in it, and on the disk. Guarded by the surrounding object. */
+    /** A temporary file that is renamed once it is complete and fsynced. Guarded by the enclosing instance. */
     private final class Unfinished {
 
         final Path file;
@@ -160,14 +163,14 @@ final class LargeEntries implements LargeContents {
         return entry.toBuilder().setStateMachineLogEntry(changed).build();
     }
 
-    // --- what is proposed to this node as the leader ---
+    // --- proposals received as the leader ---
 
     /**
-     * Keeps the content of an entry that is large.
+     * Writes the content of a proposal to its own file if it is large.
      *
-     * @param client that has proposed it
-     * @param call the number that it has with that client
-     * @return what the log is to take: the content itself where that is not large
+     * @param client the client id of the proposing node
+     * @param call the call id that the proposing node assigned
+     * @return the bytes to append to the Raft log: a placeholder, or the content itself if it is not large
      */
     ByteString keepProposed(ByteString client, long call, ByteString content) throws IOException {
         return content.size() > entryBytesMax ? keep(file(client, call), content, NOT_APPENDED) : content;
@@ -186,14 +189,14 @@ final class LargeEntries implements LargeContents {
         return written.standIn();
     }
 
-    /** Says that the log takes an entry, large or not, and which index it gives to it. */
+    /** Records the log index of an entry that is being appended. Ignores entries that are not large. */
     void appended(StateMachineLogEntryProto entry, LongSupplier index) {
         if (isStandIn(entry.getLogData())) {
             lastIndexes.put(file(entry.getClientId(), entry.getCallId()), index.getAsLong());
         }
     }
 
-    /** Says that the log has not taken an entry, large or not. */
+    /** Deletes the file, if any, of a proposal that Ratis did not append. */
     void refused(ByteString client, long call) throws IOException {
         Path file = file(client, call);
         if (lastIndexes.remove(file, NOT_APPENDED)) {
@@ -201,7 +204,7 @@ final class LargeEntries implements LargeContents {
         }
     }
 
-    // --- what other replicas are sent ---
+    // --- sending to followers ---
 
     @Override
     public LogEntryProto withPiece(LogEntryProto standIn, int offset) throws IOException {
@@ -243,9 +246,9 @@ final class LargeEntries implements LargeContents {
         return new DamagedLogException("%s is damaged; %s".formatted(file, LogFiles.ADVICE));
     }
 
-    // --- what a leader sends ---
+    // --- receiving from the leader ---
 
-    /** {@inheritDoc} A leader of version 0.2.0 sends entries as a whole that this node takes for large. */
+    /** {@inheritDoc} Also handles large entries that arrive in one piece, as a leader of version 0.2.0 sends them. */
     @Override
     public AppendEntriesRequestProto keep(AppendEntriesRequestProto sent) throws IOException {
         AppendEntriesRequestProto.Builder logged = null;
@@ -268,11 +271,11 @@ final class LargeEntries implements LargeContents {
         return logged == null ? sent : logged.build();
     }
 
-    /** @return whether it was the last one */
+    /** Stores one chunk of a large entry, and returns whether the entry is now complete and can be appended. */
     private synchronized boolean keepPiece(LogEntryProto withPiece) throws IOException {
         Path file = file(withPiece);
         boolean isLast = nextOffset(withPiece) == 0;
-        // The index of a file that was found is known only now, and may be behind the log of then.
+        // The file may already exist. Update its index, which can be beyond the end that the log had at startup.
         if (lastIndexes.replace(file, withPiece.getIndex()) != null) {
             return isLast;
         }
@@ -286,7 +289,7 @@ final class LargeEntries implements LargeContents {
                     .formatted(withPiece.getIndex(), unfinished.bytes, offset));
         }
         if (offset < unfinished.bytes) {
-            // This piece has come before.
+            // This chunk is a duplicate.
             return false;
         }
         try {
@@ -317,9 +320,9 @@ final class LargeEntries implements LargeContents {
         }
     }
 
-    // --- what is in the log ---
+    // --- reading and purging ---
 
-    /** What was proposed, be it in the log or here. */
+    /** Returns the proposed bytes of an entry, from the entry itself or from its file. */
     ByteString content(LogEntryProto entry) throws IOException {
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (!isStandIn(data)) {
@@ -335,7 +338,7 @@ final class LargeEntries implements LargeContents {
         return content;
     }
 
-    /** What all files have on the disk. */
+    /** Returns the total size of the files. */
     long bytes() throws IOException {
         long bytes = 0;
         for (Path file : lastIndexes.keySet()) {
@@ -345,10 +348,10 @@ final class LargeEntries implements LargeContents {
     }
 
     /**
-     * Deletes what the log has forgotten.
+     * Deletes the files of purged entries.
      *
-     * @param first index in the log
-     * @param last index in the log
+     * @param first the first index in the log
+     * @param last the last index in the log
      */
     synchronized void forget(long first, long last) throws IOException {
         for (Map.Entry<Path, Long> each : lastIndexes.entrySet()) {

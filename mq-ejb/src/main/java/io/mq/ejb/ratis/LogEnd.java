@@ -4,7 +4,10 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** The last entry of a replica's log. All others may vote for the replica whose log ends last. */
+/**
+ * The term and index of the last entry in a replica's Raft log. The replica with the greatest value can get every other
+ * replica's vote.
+ */
 public record LogEnd(long term, long index) implements Comparable<LogEnd> {
 
     @Override

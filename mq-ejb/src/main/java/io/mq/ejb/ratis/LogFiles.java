@@ -16,13 +16,18 @@ import java.util.regex.Pattern;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * The files of the engine's logs, before the engine opens them. Ratis 3.2.2 is at once too strict and too lenient with
- * them: it does not start where a power cut has torn the last entry; it takes an entry whose length leads past the end of
- * the file for torn, and drops what follows; it drops a file whose header is gone; and what it finds it holds to be on
- * disk, though a process that was killed may have left it to the operating system.
+ * Checks and repairs the Ratis segment files before Ratis opens them. Recovery in Ratis 3.2.2 has these problems:
  *
- * <p>So each entry is looked at. Of the file that was written last, a {@linkplain TornTail torn} last entry is cut off,
- * and what is there is forced. Other damage is refused, since it may be in an entry that this replica has acknowledged.
+ * <ul>
+ *   <li>It fails to start if a power failure tore the last entry.
+ *   <li>It treats an entry whose length points past the end of the file as torn, and drops all following entries.
+ *   <li>It drops a file whose header is missing.
+ *   <li>It assumes that the files are durable, although a killed process may have left data in the page cache.
+ * </ul>
+ *
+ * <p>This class therefore verifies every entry. It truncates a {@linkplain TornTail torn} last entry from the newest
+ * file, and fsyncs that file. Any other corruption fails the start, because this replica may have acknowledged the
+ * affected entry.
  */
 final class LogFiles {
 
@@ -39,7 +44,7 @@ final class LogFiles {
         this.disk = disk;
     }
 
-    /** @param last the index of its last entry; unknown where the file is open */
+    /** @param last the index of the segment's last entry, or {@link #UNKNOWN} for an open segment */
     private record Segment(Path file, long first, long last) {
 
         private static final long UNKNOWN = Long.MAX_VALUE;
@@ -62,11 +67,11 @@ final class LogFiles {
     }
 
     /**
-     * Makes the logs of all shards ready for the engine.
+     * Verifies and repairs the Raft logs of all shards.
      *
-     * @param logs has a directory for each shard; may be missing
-     * @return the bytes of the largest entry in them, its frame included; 0 where there is none
-     * @throws DamagedLogException where an entry is damaged that may have been acknowledged
+     * @param logs the directory with one subdirectory per shard; need not exist
+     * @return the size in bytes of the largest entry including its framing, or 0 if there are no entries
+     * @throws DamagedLogException if an entry that may have been acknowledged is corrupt
      */
     int prepare(Path logs) throws IOException {
         int largest = 0;
@@ -81,7 +86,7 @@ final class LogFiles {
         return largest;
     }
 
-    /** The files of one log, the oldest first. */
+    /** Returns the segment files of one log, oldest first. */
     private List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
         for (Path file : disk.list(current)) {
@@ -95,29 +100,31 @@ final class LogFiles {
     }
 
     /**
-     * Deletes the files that do not continue the checkpoint, so that Ratis can open the rest:
+     * Deletes the segment files that are not contiguous with the checkpoint, so that Ratis can open the rest. There are
+     * two cases:
      *
      * <ul>
-     *   <li>files before a gap, which remain if the process ends during a purge, because Ratis purges the newest file first;
-     *   <li>a log that ends before the checkpoint or has another entry at its index, which remains of a replica that has fetched
-     *       a leader's checkpoint. Ratis would append to it, and send its obsolete entries to others as a leader.
+     *   <li>Files before a gap. A crash during a purge leaves a gap, because Ratis purges the newest file first.
+     *   <li>A log that ends before the checkpoint, or has a different entry at the checkpoint's index. This happens
+     *     after the replica has fetched a snapshot. Ratis would append to that log and, as a leader, replicate its
+     *     obsolete entries.
      * </ul>
      *
-     * @param current where the log's files are; no process may have them open
-     * @param checkpoint the last entry that the checkpoint holds
-     * @throws DamagedLogException where entries after the checkpoint are missing, for which Ratis would wait for ever
+     * @param current the directory of the segment files, which must not be open in any process
+     * @param checkpoint the last entry that the checkpoint covers
+     * @throws DamagedLogException if entries after the checkpoint are missing; Ratis would wait for them forever
      */
     void fitToCheckpoint(Path current, TermIndex checkpoint) throws IOException {
         List<Segment> segments = segments(current);
         int obsolete = countObsolete(segments, checkpoint);
-        // The newest first: what a crash leaves of them is obsolete by the same rules.
+        // Delete the newest file first, so that the files left by a crash are still recognized as obsolete.
         for (int i = obsolete - 1; i >= 0; i--) {
             disk.delete(segments.get(i).file);
             disk.forceDirectory(current);
         }
     }
 
-    /** How many of the oldest files are obsolete. */
+    /** Returns how many segments, counted from the oldest, are obsolete. */
     private int countObsolete(List<Segment> segments, TermIndex checkpoint) throws IOException {
         long index = checkpoint.getIndex();
         if (segments.isEmpty() || lastIndex(segments.get(segments.size() - 1)) < index) {
@@ -139,14 +146,14 @@ final class LogFiles {
             Segment segment = segments.get(i);
             long last = lastIndex(segment);
             if (segment.first <= index && index <= last && termOf(segment) != checkpoint.getTerm()) {
-                // Where the leader has overwritten the entries after the checkpoint, those begin a new file.
+                // If this segment ends at the checkpoint, later segments hold entries from the new leader and are kept.
                 return last == index ? i + 1 : segments.size();
             }
         }
         return start;
     }
 
-    /** Ratis begins a new file for each term. */
+    /** Returns the term of all entries in a segment. Ratis starts a new segment for each term. */
     private long termOf(Segment segment) throws IOException {
         try (DiskFile file = disk.open(segment.file)) {
             SegmentFrames frames = framesOf(file);
@@ -154,7 +161,7 @@ final class LogFiles {
         }
     }
 
-    /** The index of the first entry in one log's files; empty where there are none. */
+    /** Returns the index of the first entry in a log's segment files, or empty if there are no files. */
     OptionalLong firstIndex(Path current) throws IOException {
         return segments(current).stream().mapToLong(Segment::first).min();
     }
@@ -180,8 +187,8 @@ final class LogFiles {
     }
 
     /**
-     * The engine leaves the file empty where the disk was full when it noted a term or a vote. A node that does not know
-     * what it has voted might vote twice.
+     * Fails if the file with the Raft term and vote is empty, which happens when Ratis writes it on a full disk. A node
+     * that has lost its vote could vote twice in one term.
      */
     private void requireVote(Path file) throws IOException {
         if (disk.exists(file) && disk.size(file) == 0) {
@@ -226,7 +233,10 @@ final class LogFiles {
         }
     }
 
-    /** A header is forced before the first entry is written, so nothing is there where its write was torn. */
+    /**
+     * Fails if a segment without a valid header contains data. The header is fsynced before the first entry is written,
+     * so a torn header is never followed by entries.
+     */
     private static void requireNothingBehindTheHeader(Segment segment, SegmentFrames frames) throws IOException {
         if (!frames.isEndAt(frames.first())) {
             throw damaged(segment, 0, "the header is not one");

@@ -4,27 +4,28 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What of its log a leader keeps, though its checkpoint holds it: what followers are about to take over. One that is behind
- * would have to fetch a checkpoint otherwise, and the next one after that, for as long as more is published than it fetches.
- * A follower that takes over nothing keeps nobody from forgetting.
+ * Decides which checkpointed entries a leader keeps in its Raft log for followers that are catching up. Without these
+ * entries, a lagging follower would have to fetch one snapshot after another for as long as publishing outpaces it. A
+ * follower that makes no progress does not delay purging.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LogRetention {
 
-    /** While the log is larger than this, nothing is kept for followers: they fetch a checkpoint. */
+    /**
+     * While the log exceeds this size, no entries are kept for lagging followers, which must fetch a snapshot instead.
+     */
     static final long BYTES_MAX = 1L << 30;
 
-    /** By follower: up to where it had the log at the last look. Guarded by {@code this}. */
+    /** Each follower's match index at the previous checkpoint. Guarded by {@code this}. */
     private final Map<String, Long> before = new HashMap<>();
 
     /**
-     * To be called at each checkpoint.
+     * Returns the last index that may be purged. Call this at each checkpoint.
      *
-     * @param checkpoint the last index that the checkpoint holds
-     * @param matching for each follower: up to where its log is known to be alike; none where this node does not lead
-     * @param logBytes what the log has on the disk
-     * @return the last index that may be forgotten
+     * @param checkpoint the last index that the checkpoint covers
+     * @param matching the match index of each follower; empty if this node is not the leader
+     * @param logBytes the size of the log on disk
      */
     synchronized long release(long checkpoint, Map<String, Long> matching, long logBytes) {
         long through = checkpoint;

@@ -20,12 +20,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Lets replicas reach the log with and without TLS while a cluster changes to it. The clients' port does the same with its own
- * class, because the engine has gRPC and Netty under other names.
+ * Lets the Raft port accept both TLS and plaintext connections while a cluster migrates to TLS. The client port needs a
+ * separate class for the same purpose, because Ratis uses shaded copies of gRPC and Netty.
  */
 final class MixedNegotiator implements ProtocolNegotiator {
 
-    /** A replica speaks as soon as it has connected. */
+    /** How long a new connection may stay silent. A replica sends its first bytes immediately after connecting. */
     private static final int SILENCE_SECONDS_MAX = 10;
 
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
@@ -48,7 +48,7 @@ final class MixedNegotiator implements ProtocolNegotiator {
         return new ReadTimeoutHandler(SILENCE_SECONDS_MAX) {
             @Override
             public void userEventTriggered(ChannelHandlerContext context, Object event) {
-                // gRPC's signal to begin is given again when its handler is in place.
+                // Drop gRPC's negotiation event. It is fired again once the chosen handler is installed.
                 if (!(event instanceof ProtocolNegotiationEvent)) {
                     context.fireUserEventTriggered(event);
                 }

@@ -23,11 +23,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * The {@linkplain io.mq.ejb.ratisfixes.Payloads payloads} of one log's entries, in files that are written over once the log has
- * forgotten them. Term and index name a payload: Raft gives no two entries the same. So nothing is undone where the log is cut
- * back, or a power cut comes between a payload and its entry; nobody asks for such a payload.
+ * Stores the {@linkplain io.mq.ejb.ratisfixes.Payloads payloads} of one Raft log's entries, in files that are recycled
+ * after the entries are purged.
  *
- * <p>Safe for use by any thread; {@link #forget} belongs to the writer.
+ * <p>A payload is identified by term and index, which Raft never assigns to two different entries. Nothing therefore
+ * needs to be undone when the log is truncated, or when power fails between writing a payload and its entry. The
+ * orphaned payload is never read.
+ *
+ * <p>Thread-safe, but {@link #forget} must run on the writer thread.
  */
 final class PayloadLog {
 
@@ -38,30 +41,35 @@ final class PayloadLog {
     private final int fileBytes;
     private final Executor writer;
 
-    /** Users' messages are left in a file that is written over; they must not be able to pass for records. */
+    /**
+     * Salts must be unpredictable, so that old user data in a recycled file cannot be crafted to look like a record.
+     */
     private final RandomGenerator salts = new SecureRandom();
 
-    /** In the order of the log. A payload leaves it when it is in {@link #records}. */
+    /**
+     * The payloads waiting to be written, in log order. A payload is removed only after it is added to
+     * {@link #records}.
+     */
     private final Queue<Unwritten> unwritten = new ConcurrentLinkedQueue<>();
 
     private final Map<TermIndex, PayloadRecord> records = new ConcurrentHashMap<>();
 
-    /** Confined to the writer, as is what follows. The oldest first. */
+    /** The files in use, oldest first. This field and those below are confined to the writer thread. */
     private final Deque<PayloadFile> files = new ArrayDeque<>();
 
-    /** The files that were forgotten last, and have not been used again. */
+    /** The files released by the last purge that have not been recycled yet. */
     private final Deque<Path> spares = new ArrayDeque<>();
 
     private long lastNumber;
 
-    /** Null until a write or a force fails; nothing is written after that. */
+    /** The first write or fsync failure, or null. Nothing is written after a failure. */
     private IOException failure;
 
     private record Unwritten(TermIndex entry, ByteString payload, CompletableFuture<Void> forced) {}
 
     /**
-     * @param isFound whether an earlier process has written it. Such a file is never written to: its end may be torn, and it may
-     *     have plain text from before this node was given a master key.
+     * @param isFound whether the file existed at startup. Such a file is never written again, because its end may be
+     *     torn, and it may contain plaintext from before this node had a master key.
      */
     private record PayloadFile(Path path, long salt, boolean isFound, List<PayloadRecord> records) {
 
@@ -82,9 +90,9 @@ final class PayloadLog {
     }
 
     /**
-     * @param directory for this log alone; may be missing
-     * @param fileBytes once a file has so much, the next one is begun
-     * @param writer runs one task at a time, and never interrupts one
+     * @param directory a directory used only by this log; need not exist
+     * @param fileBytes the size at which a new file is started
+     * @param writer must run one task at a time and never interrupt a task
      */
     static PayloadLog open(Disk disk, Path directory, int fileBytes, Executor writer) throws IOException {
         PayloadLog log = new PayloadLog(disk, directory, fileBytes, writer);
@@ -99,7 +107,8 @@ final class PayloadLog {
     private void load(Path path) throws IOException {
         PayloadFile file = new PayloadFile(path, 0, true, PayloadRecord.scan(disk, path));
         for (PayloadRecord record : file.records) {
-            // An entry that was cut off may have come again, and a power cut may have torn either of its records.
+            // A truncated entry may have been written again, and a power failure may have torn either copy. Keep the
+            // intact copy.
             if (!records.containsKey(record.entry()) || record.read(disk).isPresent()) {
                 records.put(record.entry(), record);
             }
@@ -108,7 +117,7 @@ final class PayloadLog {
         lastNumber = NumberedFile.numberOf(path);
     }
 
-    /** @return completes when the payload is on the disk */
+    /** Queues a payload for writing. The returned future completes once the payload is fsynced. */
     CompletableFuture<Void> append(TermIndex entry, ByteString payload) {
         Unwritten added = new Unwritten(entry, payload, new CompletableFuture<>());
         unwritten.add(added);
@@ -151,7 +160,10 @@ final class PayloadLog {
         }
     }
 
-    /** To write over a file takes a fraction of the processor time of making one grow. */
+    /**
+     * Starts the next file, recycling a spare if possible. Overwriting a file takes much less CPU time than growing a
+     * file.
+     */
     private PayloadFile beginFile() throws IOException {
         Path path = directory.resolve(NumberedFile.name(++lastNumber, SUFFIX));
         if (spares.isEmpty()) {
@@ -166,7 +178,7 @@ final class PayloadLog {
         return file;
     }
 
-    /** Empty where the payload is damaged or missing, or is being forgotten. */
+    /** Returns an entry's payload, or empty if the payload is corrupt, missing or being purged. */
     Optional<ByteString> read(TermIndex entry) throws IOException {
         for (Unwritten each : unwritten) {
             if (each.entry.equals(entry)) {
@@ -185,15 +197,16 @@ final class PayloadLog {
         return directory;
     }
 
-    /** Of the payloads that are kept. */
+    /** Returns the total size of the retained payloads. */
     long bytes() {
         return records.values().stream().mapToLong(PayloadRecord::length).sum();
     }
 
     /**
-     * Gives up the files that have only entries before this index. They are used again, or else deleted the next time.
+     * Releases the files that contain only entries before the given index. A released file is recycled, or else deleted
+     * by the next call.
      *
-     * @param first no power cut may bring back an entry of the log before it
+     * @param first the first index in the log; the purge of earlier entries must already be durable
      */
     void forget(long first) throws IOException {
         while (!spares.isEmpty()) {

@@ -15,14 +15,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Where a file of a {@link PayloadLog} has the payload of an entry. Records follow each other from the file's beginning on.
+ * The location of an entry's payload in a {@link PayloadLog} file. Records are stored back to back from the start of
+ * the file.
  *
  * <table>
  * <caption>Layout, numbers little-endian</caption>
- * <tr><th>at</th><th>bytes</th><th>content</th></tr>
+ * <tr><th>offset</th><th>bytes</th><th>content</th></tr>
  * <tr><td>0</td><td>4</td><td>magic: 'M' 'Q' 'P' and the format version, 1</td></tr>
  * <tr><td>4</td><td>4</td><td>CRC32C of everything from 8 to the end of the payload</td></tr>
- * <tr><td>8</td><td>8</td><td>salt, the same as in the file's first record: what is left of its former life has another</td></tr>
+ * <tr><td>8</td><td>8</td><td>the file's salt; stale records in a recycled file have a different salt</td></tr>
  * <tr><td>16</td><td>8</td><td>term of the entry</td></tr>
  * <tr><td>24</td><td>8</td><td>index of the entry</td></tr>
  * <tr><td>32</td><td>4</td><td>length of the payload</td></tr>
@@ -40,12 +41,12 @@ record PayloadRecord(Path file, long position, TermIndex entry, int length) {
     private static final int INDEX_AT = 24;
     private static final int LENGTH_AT = 32;
 
-    /** Where the next record goes. */
+    /** Returns the file position of the next record. */
     long end() {
         return position + HEADER_BYTES + length;
     }
 
-    /** Writes this record; it is not forced. */
+    /** Writes this record without an fsync. */
     void write(DiskFile out, long salt, ByteString payload) throws IOException {
         ByteBuffer header = newHeader()
                 .putInt(0, MAGIC)
@@ -57,7 +58,7 @@ record PayloadRecord(Path file, long position, TermIndex entry, int length) {
         out.writeFully(payload.asReadOnlyByteBuffer(), position + HEADER_BYTES);
     }
 
-    /** Empty where the file has anything else in this place than the intact payload of this entry. */
+    /** Reads the payload. Returns empty if the record is corrupt or now belongs to a different entry. */
     Optional<ByteString> read(Disk disk) throws IOException {
         ByteBuffer header = newHeader();
         byte[] bytes = new byte[length];
@@ -70,7 +71,7 @@ record PayloadRecord(Path file, long position, TermIndex entry, int length) {
         return isIntact ? Optional.of(payload) : Optional.empty();
     }
 
-    /** The records of a file, by their headers alone: a payload may be torn or damaged. */
+    /** Lists the records of a file. Only the headers are read, so a listed payload may be torn or corrupt. */
     static List<PayloadRecord> scan(Disk disk, Path file) throws IOException {
         List<PayloadRecord> records = new ArrayList<>();
         try (DiskFile in = disk.open(file)) {

@@ -13,7 +13,10 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
-/** What has become of a proposal. All but the first two say that it has not been committed, and will not be. */
+/**
+ * The outcome of a Raft proposal. Every value except {@link #COMMITTED} and {@link #UNKNOWN} guarantees that the
+ * proposal was not committed and never will be.
+ */
 public enum ProposalOutcome {
     COMMITTED,
     UNKNOWN,
@@ -23,13 +26,13 @@ public enum ProposalOutcome {
     DISK_FULL,
     ENDED;
 
-    /** About as long as an election takes. */
+    /** The retry delay suggested to clients, which is about the duration of an election. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     /**
-     * @param reply of the engine
-     * @param thrown by the engine; null where it has replied
-     * @param isAppended whether it had begun to append the proposal
+     * @param reply the reply from Ratis, or null if Ratis threw
+     * @param thrown the exception from Ratis, or null if Ratis replied
+     * @param isAppended whether Ratis had started to append the proposal
      */
     static ProposalOutcome of(RaftClientReply reply, Throwable thrown, boolean isAppended) {
         Throwable failure = failure(reply, thrown);
@@ -48,12 +51,14 @@ public enum ProposalOutcome {
         return failure instanceof ResourceUnavailableException ? BUSY : ENDED;
     }
 
-    /** Whether a leader takes nothing because it has just begun or hands over, which is soon through. */
+    /**
+     * Returns whether the failure is a brief pause, because the leader was just elected or is transferring leadership.
+     */
     static boolean isPause(Throwable failure) {
         return failure instanceof LeaderNotReadyException || failure instanceof LeaderSteppingDownException;
     }
 
-    /** Null where there is none. */
+    /** Returns the failure of a Ratis request, or null if the request succeeded. */
     static Throwable failure(RaftClientReply reply, Throwable thrown) {
         if (reply != null) {
             return reply.isSuccess() ? null : reply.getException();
@@ -62,9 +67,9 @@ public enum ProposalOutcome {
     }
 
     /**
-     * What its callers are told where it has not been committed.
+     * Returns the error for the callers of a rejected proposal.
      *
-     * @param cause null where it is another node's
+     * @param cause null if the failure occurred on another node
      */
     BrokerException refusal(Throwable cause) {
         return switch (this) {
@@ -108,7 +113,7 @@ public enum ProposalOutcome {
         return new byte[] {(byte) ordinal()};
     }
 
-    /** @throws IOException for what this version does not know */
+    /** @throws IOException if this version does not know the encoded outcome */
     static ProposalOutcome decode(byte[] bytes) throws IOException {
         if (bytes.length != 1 || bytes[0] < 0 || bytes[0] >= values().length) {
             throw new IOException(

@@ -4,27 +4,32 @@ import io.mq.core.journal.Proposal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** How what a node proposes reaches the leader of a shard where that is another node. Safe for use by any thread. */
+/** Forwards this node's proposals to a shard's leader on another node. Implementations are thread-safe. */
 public interface ProposalRoute {
 
-    /** The replica that leads, as far as this node knows; its own only once that takes proposals. */
+    /**
+     * Returns the leader known to this node. The local replica is returned only once it is ready to accept proposals.
+     */
     Optional<String> leader();
 
     /**
-     * Takes a proposal to a replica, behind those that were taken there before. May wait until the way is free.
+     * Sends a proposal to a replica. Proposals to the same replica arrive in order. May block under back-pressure.
      *
-     * @param leader the replica
-     * @param proposal {@link ForeignProposal#encode}
-     * @return {@link ProposalOutcome#encoded}; fails where nobody knows what has become of it
+     * @param leader the peer id of the receiving replica
+     * @param proposal the result of {@link ForeignProposal#encode}
+     * @return the result of {@link ProposalOutcome#encoded}; the future fails if the outcome is unknown
      */
     CompletableFuture<byte[]> propose(String leader, byte[] proposal);
 
-    /** Whether a proposal may go this way; one that may not is refused unless this node leads. */
+    /** Returns whether a proposal may be forwarded. Other proposals are rejected unless this node is the leader. */
     default boolean carries(Proposal proposal) {
         return true;
     }
 
-    /** Whether clients wait at followers for what is committed: telling those at once costs a heartbeat for each entry. */
+    /**
+     * Returns whether publishes are forwarded, so that clients wait for commits at followers. The leader then notifies
+     * followers of each commit immediately, which costs one heartbeat per entry.
+     */
     default boolean carriesMessages() {
         return true;
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** A proposal of this node on its way through the engine, which hands it back when it is committed. */
+/** Wraps a local proposal as a Ratis message. Ratis passes the same object to the state machine after the commit. */
 final class Proposed extends AppendedMessage {
 
     private final Proposal proposal;
@@ -19,12 +19,12 @@ final class Proposed extends AppendedMessage {
         return proposal;
     }
 
-    /** Takes what the engine says in the end; what was committed has been applied and answered by then. */
+    /** Handles the final result from Ratis. A committed proposal has already been applied and completed by then. */
     void end(RaftClientReply reply, Throwable thrown) {
         end(ProposalOutcome.of(reply, thrown, isAppended()), ProposalOutcome.failure(reply, thrown));
     }
 
-    /** @param cause null where another node has said so */
+    /** @param cause null if another node reported the outcome */
     void end(ProposalOutcome outcome, Throwable cause) {
         if (outcome == ProposalOutcome.UNKNOWN) {
             proposal.doubt(cause == null ? new IOException("the node that leads cannot say") : cause);

@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a node needs to keep replicas.
+ * The settings of this node's Ratis server.
  *
- * @param peerId what the other replicas call this one; a node that has lost its data gets another, since it must not be
- *     taken for the one that has voted
- * @param directory where the logs of all shards are kept; created where it is missing
- * @param host at which the other nodes reach this one, and on which it listens
- * @param entryBytesMax the largest entry that this node's settings permit; those of others may be larger
- * @param shards how many logs share the node's memory
- * @param electionTimeout how long a follower waits for its leader at least before it stands for election; at the most
- *     twice as long
- * @param certificates empty where replicas speak to each other without TLS
+ * @param peerId the Raft peer id. A node that has lost its data gets a new id, so that it is not mistaken for the
+ *     replica that has already voted.
+ * @param directory the directory for the Raft logs of all shards; created if missing
+ * @param host the address on which this node listens and at which other nodes reach it
+ * @param entryBytesMax the largest entry that this node's settings allow; entries from other nodes may be larger
+ * @param shards the number of Raft logs that share the node's memory
+ * @param electionTimeout the minimum time that a follower waits for the leader before it starts an election; the
+ *     maximum is twice as long
+ * @param certificates empty if replicas communicate without TLS
  */
 public record RatisConfig(
         String peerId,
@@ -32,7 +32,7 @@ public record RatisConfig(
         return host + ":" + port;
     }
 
-    /** Where the engine keeps the shards' logs, each in a directory of its own. */
+    /** Returns the Ratis storage directory, which has one subdirectory per shard. */
     Path logs() {
         return directory.resolve("shards");
     }

@@ -20,15 +20,15 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** One shard's log, as a division of the node's Ratis server. */
+/** One shard's Raft log, implemented by a division of the node's Ratis server. */
 final class RatisLog implements RaftLog {
 
-    /** How long proposals wait for a leader: about as long as an election takes. Then their callers are told. */
+    /** How long proposals wait for a leader before they are rejected. This is long enough for an election. */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
-    /** The snapshot only waits for the entries that are being applied. */
+    /** The timeout of a snapshot request, which only has to wait for the entries that are being applied. */
     private static final long SNAPSHOT_MILLIS_MAX = 30_000;
 
     private static final Logger LOG = System.getLogger(RatisLog.class.getName());
@@ -42,15 +42,15 @@ final class RatisLog implements RaftLog {
     private final AtomicLong calls = new AtomicLong();
     private final LogRetention retention = new LogRetention();
 
-    /** Since when there has been no leader; 0 while there is one. Confined to the proposing thread. */
+    /** The time since which no leader is known, or 0 while there is a leader. Confined to the proposing thread. */
     private long leaderlessNanos;
 
     private volatile boolean isClosing;
     private volatile boolean isReopening;
 
     /**
-     * @param sent keeps what this log has proposed to leaders on other nodes
-     * @param route to these; empty where this log proposes to its own node alone
+     * @param sent tracks the proposals that were forwarded to leaders on other nodes
+     * @param route the route to those leaders; empty if proposals are only submitted locally
      */
     RatisLog(
             RatisNode node,
@@ -70,13 +70,13 @@ final class RatisLog implements RaftLog {
         return stateMachine;
     }
 
-    /** Says that the engine is about to close this log, and will open it again. */
+    /** Records that Ratis is about to close this log and then reopen it. */
     void reopening() {
         stateMachine.closing();
         isReopening = true;
     }
 
-    /** The state machine with which the engine opens this log. */
+    /** Returns the state machine for Ratis to open this log with. A reopened log gets a new state machine. */
     ReplicaStateMachine opening() {
         if (isReopening) {
             stateMachine = stateMachine.next();
@@ -84,7 +84,7 @@ final class RatisLog implements RaftLog {
         return stateMachine;
     }
 
-    /** Says that the engine has opened this log again. */
+    /** Records that Ratis has reopened this log. */
     void reopened() {
         isReopening = false;
         stateMachine.opened();
@@ -107,7 +107,10 @@ final class RatisLog implements RaftLog {
         }
     }
 
-    /** The shard's leader. While there is none, proposals wait, but all together no longer than an election takes. */
+    /**
+     * Returns the shard's leader, waiting for an election if necessary. All proposals share one {@link #LEADERLESS_MAX}
+     * wait, after which the result is empty.
+     */
     private Optional<String> leader(ProposalRoute to) {
         Optional<String> leader = to.leader();
         while (leader.isEmpty() && !isClosing) {
@@ -151,7 +154,7 @@ final class RatisLog implements RaftLog {
                 .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
     }
 
-    /** {@inheritDoc} Asks Ratis for a snapshot, after which Ratis purges the log. */
+    /** {@inheritDoc} Requests a Ratis snapshot, after which Ratis purges the log. */
     @Override
     public void release(LogPosition through) {
         CheckpointPosition checkpoint = stateMachine.checkpoint();
@@ -167,7 +170,8 @@ final class RatisLog implements RaftLog {
             checkpoint.retainAfter(retention.release(
                     through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
             long last = division.getRaftLog().getNextIndex() - 1;
-            // Ratis refuses while the log opens or closes, or a snapshot is installed. The next checkpoint asks again.
+            // Ratis rejects this while the log opens or closes, or during a snapshot installation. The next checkpoint
+            // retries.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
                     .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
@@ -176,7 +180,7 @@ final class RatisLog implements RaftLog {
         }
     }
 
-    /** What the engine's files have on the disk; one that is deleted meanwhile counts as none. */
+    /** Returns the total size of the Ratis files. A file that is deleted concurrently counts as 0. */
     private static long bytesIn(File current) {
         File[] files = current.listFiles();
         return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
@@ -185,7 +189,7 @@ final class RatisLog implements RaftLog {
     @Override
     public void leave() {
         closing();
-        // Closing waits for the engine's threads, of which the caller may be one.
+        // Closing waits for the Ratis threads, and the caller may be one of them.
         Thread closing = new Thread(this::closeDivision, "mq-leave-" + shard);
         closing.setDaemon(true);
         closing.start();
@@ -198,7 +202,7 @@ final class RatisLog implements RaftLog {
         stateMachine.contents().close();
     }
 
-    /** Says that nothing opens this log again. */
+    /** Marks the log as closing, after which it is never reopened. */
     private void closing() {
         isClosing = true;
         stateMachine.closing();

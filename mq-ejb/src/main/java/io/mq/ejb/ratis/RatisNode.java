@@ -35,18 +35,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * This node's part in keeping its shards' logs alike: one Ratis server, with a division for each shard. Journals are
- * opened over {@link #log} first. Then {@link #start} opens the logs that are on disk, and {@link ShardReplica} begins those
- * that are not.
+ * This node's Ratis server, which has one division (Raft group member) per shard.
+ *
+ * <p>Open the journals with {@link #log} first. Then {@link #start} opens the Raft logs that exist on disk, and
+ * {@link ShardReplica} creates the missing logs.
  */
 public final class RatisNode implements Closeable {
 
-    /** How long a proposal waits for a leader that takes nothing because it has just begun, or hands over. */
+    /** How long a proposal waits for a leader that was just elected or is transferring leadership. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
 
-    /** Ratis waits a few seconds each for its log writers and its connections, and without a limit for entries to be applied. */
+    /**
+     * Bounds the shutdown. Ratis waits a few seconds each for its log writers and connections, but indefinitely for
+     * entries to be applied.
+     */
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Disk disk = new NioDisk();
@@ -55,13 +59,13 @@ public final class RatisNode implements Closeable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
-    /** By shard. */
+    /** The Raft logs by shard name. */
     private final Map<String, RatisLog> logs = new ConcurrentHashMap<>();
 
-    /** Null before the start. */
+    /** Null until {@link #start} has succeeded. */
     private volatile Running running;
 
-    /** @param groups by shard */
+    /** @param groups the Raft group ids by shard name */
     private record Running(RaftServer server, UUID cluster, Map<String, RaftGroupId> groups) {
 
         RaftGroupId group(String shard) {
@@ -73,23 +77,27 @@ public final class RatisNode implements Closeable {
         this(config, StateMachine.DataApi.DEFAULT);
     }
 
-    /** @param beforeForce is asked before each force of a log's files */
+    /** @param beforeForce called before each fsync of a log's segment files */
     RatisNode(RatisConfig config, StateMachine.DataApi beforeForce) {
         this.config = config;
         this.beforeForce = beforeForce;
     }
 
     /**
-     * Prepares a shard's log. The engine opens it at the {@link #start}, or when the shard begins on this node.
+     * Registers a shard's Raft log. Ratis opens the log in {@link #start}, or when the shard's replica is created on
+     * this node.
      *
-     * @param position of the last entry that the shard's replica on this node holds
-     * @param events is told what becomes of the log, and asked for what it lacks
+     * @param position the last entry that the local replica's state includes
+     * @param events receives the log's events and snapshot requests
      */
     RaftLog.Opener log(String shard, LogPosition position, ShardEvents events) {
         return log(shard, position, events, Optional.empty());
     }
 
-    /** @param route to leaders on other nodes; empty where the shard takes proposals only while this node leads it */
+    /**
+     * @param route the route to leaders on other nodes; empty if proposals are accepted only while this node is the
+     *     leader
+     */
     public RaftLog.Opener log(String shard, LogPosition position, ShardEvents events, Optional<ProposalRoute> route) {
         return replica -> {
             Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
@@ -112,10 +120,10 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Opens the logs that are on disk.
+     * Starts the Ratis server and opens the Raft logs that exist on disk.
      *
-     * @throws IOException where a log is damaged or cannot be read, or belongs to a shard that was not prepared, or where another
-     *     process has the port
+     * @throws IOException if a log is corrupt or unreadable, a log belongs to an unregistered shard, or the port is in
+     *     use
      */
     public void start(UUID cluster) throws IOException {
         requireFreePort();
@@ -130,7 +138,7 @@ public final class RatisNode implements Closeable {
         try {
             started.start();
             for (RaftGroupId found : started.getGroupIds()) {
-                // Throws where the log was found but could not be opened.
+                // Throws if the log was found but could not be opened.
                 started.getDivision(found);
             }
         } catch (IOException | RuntimeException e) {
@@ -144,9 +152,9 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * The engine ends the whole process where it cannot listen.
+     * Checks the Raft port in advance, because Ratis terminates the JVM if it cannot bind the port.
      *
-     * @throws IOException where it could not
+     * @throws IOException if the port cannot be bound
      */
     public void requireFreePort() throws IOException {
         try {
@@ -165,17 +173,20 @@ public final class RatisNode implements Closeable {
                         () -> new IllegalStateException("%s has a log on this node but is not known".formatted(group)));
     }
 
-    /** Two clusters never take each other's logs for their own. */
+    /** Derives the Raft group id from the cluster id and the shard, so that two clusters never share a group. */
     private static RaftGroupId group(UUID cluster, String shard) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes((cluster + "/" + shard).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** This node, as the others reach it. */
+    /** Returns this node's Raft peer id and address. */
     RaftPeer self() {
         return peer(config.peerId(), config.address());
     }
 
-    /** Without priorities, so that all have the same: the engine hands over the lead to none but the highest. */
+    /**
+     * Creates a peer with the default priority. All peers need equal priority, because Ratis transfers leadership only
+     * to a peer with the highest priority.
+     */
     static RaftPeer peer(String peerId, String address) {
         return RaftPeer.newBuilder()
                 .setId(RaftPeerId.valueOf(peerId))
@@ -187,27 +198,29 @@ public final class RatisNode implements Closeable {
         return running != null;
     }
 
-    /** @throws IllegalStateException before the start */
+    /** @throws IllegalStateException if the server has not been started */
     RaftServer server() {
         return running().server;
     }
 
-    /** @throws IllegalStateException before the start */
+    /** @throws IllegalStateException if the server has not been started */
     RaftGroupId group(String shard) {
         return running().group(shard);
     }
 
-    /** This node's name in all that it asks the engine for, but for proposals: those have a name for each shard. */
+    /**
+     * Returns this node's client id for administrative Ratis requests. Proposals use a separate client id per shard.
+     */
     ClientId client() {
         return client;
     }
 
-    /** The number of the next request that this node makes of the engine. */
+    /** Returns the call id for this node's next administrative Ratis request. */
     long nextCall() {
         return calls.getAndIncrement();
     }
 
-    /** The head of a request from one replica to another. */
+    /** Builds the header of a request from one replica to another. */
     RaftRpcRequestProto.Builder request(String shard, String from, RaftPeerId to, long call) {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(ByteString.copyFromUtf8(from))
@@ -216,7 +229,7 @@ public final class RatisNode implements Closeable {
                 .setCallId(call);
     }
 
-    /** @throws IllegalStateException where the shard's log was not prepared */
+    /** @throws IllegalStateException if the shard's log was not registered */
     RatisLog log(String shard) {
         RatisLog log = logs.get(shard);
         if (log == null) {
@@ -226,13 +239,14 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Has the engine append a message to the log of a shard; fails where this node does not lead it. Waits while too much is
-     * under way, and while the leader takes nothing for a moment: later proposals must not overtake this one, and callers
-     * should not have to begin anew because leadership moves.
+     * Submits a message to a shard's Raft log. The future reports a failure if this node is not the leader.
      *
-     * @param client of the node that proposes it, as the log's entry names it
-     * @param call the number that the entry has with that node
-     * @throws IllegalStateException before the start
+     * <p>Blocks while too many requests are pending, and while the leader is briefly unavailable. Blocking keeps
+     * proposals in order, and spares callers a retry during a leadership transfer.
+     *
+     * @param client the client id that identifies the proposing node in the log entry
+     * @param call the call id that the proposing node assigned
+     * @throws IllegalStateException if the server has not been started
      */
     CompletableFuture<RaftClientReply> submit(String shard, ClientId client, long call, AppendedMessage message) {
         RaftServer server = server();
@@ -256,7 +270,7 @@ public final class RatisNode implements Closeable {
         return reply;
     }
 
-    /** Has the engine append what another node proposes, like {@link #submit}. */
+    /** Submits a proposal that another node has forwarded. May block, like {@link #submit}. */
     public CompletableFuture<ProposalOutcome> append(ForeignProposal proposal) {
         return isStarted()
                 ? submit(proposal.shard(), proposal.client(), proposal.call(), proposal)
@@ -264,7 +278,10 @@ public final class RatisNode implements Closeable {
                 : CompletableFuture.completedFuture(ProposalOutcome.NOT_READY);
     }
 
-    /** Asks the shard's division on this thread: the server would hand the request to another thread and wait for that. */
+    /**
+     * Calls the shard's division directly. The server would pass the request to another thread and wait for that
+     * thread.
+     */
     private static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
         try {
             RaftServer.Division division = server.getDivision(request.getRaftGroupId());
@@ -274,7 +291,10 @@ public final class RatisNode implements Closeable {
         }
     }
 
-    /** Whether the leader takes nothing for a moment. It says so at once, so what is not answered yet was taken. */
+    /**
+     * Returns whether the leader rejected the request because of a brief pause. Such a rejection is immediate, so a
+     * pending request was accepted.
+     */
     private static boolean isPausing(CompletableFuture<RaftClientReply> reply) {
         return reply.isDone()
                 && ProposalOutcome.isPause(
@@ -289,7 +309,10 @@ public final class RatisNode implements Closeable {
         return current;
     }
 
-    /** The engine leaves timers behind: the process is to end after this, and not to deploy the application once more. */
+    /**
+     * Stops the Ratis server. Ratis leaks timers, so the process must exit afterwards instead of redeploying the
+     * application.
+     */
     @Override
     public void close() throws IOException {
         Running current = running;

@@ -17,27 +17,27 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The engine's settings, each with what happens without it. What is not here has the engine's default; among these,
- * that a force precedes every acknowledgement ({@code unsafe-flush} and {@code async-flush} are off) and that a damaged
- * log stops the node instead of being cut off.
+ * Builds the Ratis configuration. mq also relies on two Ratis defaults: an fsync precedes every acknowledgement
+ * ({@code unsafe-flush} and {@code async-flush} are off), and a corrupt log stops the node instead of being truncated.
  */
 final class RatisProperties {
 
     /**
-     * The size of the newest files of all logs together. The engine keeps them in memory: with 4 MiB of small entries, each
-     * garbage collection would copy many objects that live for half a minute, and the old generation would fill with them.
+     * The combined size of the open segments of all Raft logs. Ratis keeps open segments on the heap. With 4 MiB of
+     * small entries, each GC would copy many objects that live for half a minute, and those objects would fill the old
+     * generation.
      */
     private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
 
-    /** How many files the engine keeps in memory besides: as much as is on its way to followers under full load. */
+    /** The number of closed segments that Ratis caches. This covers the data in flight to followers under full load. */
     private static final int CACHED_FILES = 8;
 
-    /** The smallest size of a file: to begin one costs a few forces of the disk. */
+    /** The minimum segment size. Starting a new segment costs several fsyncs. */
     private static final int FILE_BYTES_MIN = 256 << 10;
 
     private RatisProperties() {}
 
-    /** @param stored bytes of the largest entry in the logs that are there */
+    /** @param stored the size in bytes of the largest entry in the existing logs */
     static RaftProperties of(RatisConfig config, int stored) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new MendedRpc());
@@ -45,8 +45,8 @@ final class RatisProperties {
         EntryLimits.set(properties, config.entryBytesMax(), stored);
         sizes(properties, config.shards());
         times(properties, config.electionTimeout());
-        // The engine refuses to add as many replicas at once as stay. Where one node of two has lost its data, its new
-        // replica takes the place of the old one, and is as many.
+        // By default, Ratis rejects a change that adds as many replicas as it keeps. A two-node cluster needs such a
+        // change to replace a replica that has lost its data.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
         snapshots(properties);
         GrpcConfigKeys.Server.setHost(properties, config.host());
@@ -54,7 +54,10 @@ final class RatisProperties {
         return properties;
     }
 
-    /** The certificates for all who connect to the engine. These are other replicas alone: mq uses no clients of the engine. */
+    /**
+     * Returns the TLS parameters for connections between replicas. mq uses no Ratis clients, so there are no other
+     * connections.
+     */
     static Parameters secrets(RatisConfig config) {
         Parameters parameters = new Parameters();
         config.certificates()
@@ -69,28 +72,28 @@ final class RatisProperties {
         return parameters;
     }
 
-    /** By default the engine keeps its logs in the system's directory for temporary files, which a reboot may empty. */
+    /** Sets the storage directories. Ratis defaults to the system's temporary directory, which a reboot may clear. */
     private static void files(RaftProperties properties, RatisConfig config) {
         RaftServerConfigKeys.setStorageDir(properties, List.of(config.logs().toFile()));
         RaftServerConfigKeys.setRemovedGroupsDir(
                 properties, config.directory().resolve("removed").toFile());
     }
 
-    /** What the engine keeps in memory. With its defaults, a node with four shards runs out of a heap of 512 MB. */
+    /** Limits Ratis's memory use. With the defaults, a node with four shards exhausts a 512 MB heap. */
     private static void sizes(RaftProperties properties, int shards) {
-        // A follower that catches up has all of these requests in memory, and writes one after the other anyway.
+        // A follower that is catching up holds all outstanding appends in memory, but writes them sequentially anyway.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
-        // By default, the engine does not pause between its attempts any more after a thousand failures.
+        // The default policy stops pausing between retries after a thousand failures.
         Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,20, 1s,1000000000");
-        // The engine keeps the newest files in memory, and reads older ones again where a follower needs them.
+        // Ratis caches the newest segments, and rereads older segments when a follower needs them.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(FILE_BYTES_MIN, FILES_BYTES / shards)));
         Log.setSegmentCacheNumMax(properties, CACHED_FILES);
         Log.setSegmentCacheSizeMax(
                 properties, SizeInBytes.valueOf(Math.max(2 * FILE_BYTES_MIN, CACHED_FILES * FILES_BYTES / shards)));
-        // The engine would keep payloads in memory for as long as the file that has their entries.
+        // Otherwise Ratis would keep payloads in memory for as long as their segment is cached.
         Log.StateMachineData.setCachingEnabled(properties, true);
-        // By default, the engine logs each commit as an entry of its own, which is written, forced and sent, for nodes
-        // without a majority to know what was committed. Here such nodes answer nobody.
+        // By default, Ratis writes, fsyncs and replicates an extra entry for each commit, so that a node without a
+        // quorum knows the commit index. In mq such a node serves no requests.
         Log.setLogMetadataEnabled(properties, false);
     }
 
@@ -101,25 +104,26 @@ final class RatisProperties {
         Rpc.setTimeoutMax(properties, longest);
         Rpc.setFirstElectionTimeoutMin(properties, shortest);
         Rpc.setFirstElectionTimeoutMax(properties, longest);
-        // A leader that has not heard from a majority for this long steps down, and tells its callers that it does not
-        // know what becomes of their messages.
+        // A leader that has not heard from a majority for this long steps down, and fails its pending proposals with an
+        // unknown outcome.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, longest);
-        // How long a new replica may be silent while it takes over what the others have.
+        // How long a new replica may be unresponsive while it catches up.
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
-        // By default, the engine shuts itself down for good once the process has paused for a minute.
+        // By default, Ratis shuts down permanently after the process has paused for a minute.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // By default, the engine keeps what it was sent for a minute, to know calls that are repeated. Here none are.
+        // By default, Ratis caches requests for a minute to detect retries. mq never retries a Ratis request.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
     }
 
-    /** Snapshots are mq's checkpoints, taken when mq takes them and never sent by the engine. */
+    /** Disables Ratis's own snapshot handling. mq decides when to take a checkpoint, and transfers snapshots itself. */
     private static void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
-        // By default, a replica that is away keeps all others from purging. LogRetention says what followers need.
+        // By default, one absent replica prevents all others from purging. LogRetention decides what followers need
+        // instead.
         Log.setPurgeUptoSnapshotIndex(properties, true);
     }
 }

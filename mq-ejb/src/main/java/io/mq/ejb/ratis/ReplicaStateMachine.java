@@ -43,17 +43,20 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 
-/** Hands what the engine has committed to a replica, and the replica's position to the engine. */
+/**
+ * The Ratis state machine of one shard. Passes committed entries to the {@link Replica}, and reports the replica's
+ * position to Ratis.
+ */
 final class ReplicaStateMachine extends BaseStateMachine implements Followed, LargeContents.Owner, Payloads.Keeper {
 
     /**
-     * What stays the same however often the log is opened.
+     * The collaborators and settings that stay the same when the Raft log is reopened.
      *
-     * @param events is told what becomes of the log
-     * @param sent what this node has proposed to leaders elsewhere
-     * @param isAwaitedElsewhere whether somebody may wait at another node for what is committed
-     * @param termsFile where the terms of the log's entries are kept
-     * @param contents of the log's entries
+     * @param events receives the log's events
+     * @param sent the proposals forwarded to leaders on other nodes
+     * @param isAwaitedElsewhere whether clients may be waiting for commits at followers
+     * @param termsFile the file of the {@link TermHistory}
+     * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
      */
     record Surroundings(
@@ -72,24 +75,24 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     private final CheckpointTakeover takeover = new CheckpointTakeover();
     private final AppendsInTurn appends = new AppendsInTurn(this::appendsHaveEnded);
 
-    /** Whether the engine has opened the log. */
+    /** Whether Ratis has opened the log. */
     private volatile boolean isOpened;
 
-    /** While this replica leads: each wakes what sends the log to one of the followers. */
+    /** One callback per follower that wakes its log appender. Empty unless this replica is the leader. */
     private final Set<Runnable> followers = new CopyOnWriteArraySet<>();
 
-    /** Null until the engine opens the log, as is {@link #division}. */
+    /** Null until Ratis opens the log, as is {@link #division}. */
     private volatile TermHistory terms;
 
     private volatile Division division;
 
-    /** Whether this node itself ends the shard's log. */
+    /** Whether this node is closing the log deliberately. */
     private volatile boolean isClosing;
 
-    /** Whether the engine has ended the log because others do not count this replica as a voter. */
+    /** Whether Ratis has closed the log because the other replicas do not consider this replica a voter. */
     private volatile boolean isOutvoted;
 
-    /** Null while the engine appends what a leader sends. */
+    /** The failure after which Ratis stopped appending the leader's entries, or null. */
     private final AtomicReference<Throwable> appendsEnded = new AtomicReference<>();
 
     ReplicaStateMachine(Surroundings around) {
@@ -104,8 +107,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     }
 
     /**
-     * The state machine with which the engine opens the same log anew. To be called when the engine has closed the log. The new
-     * one takes no requests before the log is {@linkplain #opened open}.
+     * Creates the state machine for reopening the same log. Call this after Ratis has closed the log. The new state
+     * machine rejects requests until {@link #opened} is called.
      */
     ReplicaStateMachine next() {
         return new ReplicaStateMachine(around, getLastAppliedTermIndex());
@@ -123,7 +126,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
                         IOException.class);
     }
 
-    /** The engine opens the log next. */
+    /** Aligns the segment files and the applied index with the checkpoint, just before Ratis opens the log. */
     private void prepare(RaftStorage storage) throws IOException {
         Disk disk = new NioDisk();
         Path current = storage.getStorageDir().getCurrentDir().toPath();
@@ -171,7 +174,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         if (transaction.getStateMachineContext() instanceof AppendedMessage message) {
             message.appended();
         }
-        // The engine holds the log's lock, and appends the entry next.
+        // Ratis holds the log's lock and appends this entry next, so the entry gets the log's next index.
         around.contents
                 .large()
                 .appended(
@@ -183,7 +186,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /**
      * {@inheritDoc}
      *
-     * <p>A failure must be thrown: the engine goes on with the next entry where it finds one in the answer.
+     * <p>Failures must be thrown. If the returned future failed, Ratis would continue with the next entry.
      */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
@@ -219,7 +222,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         }
     }
 
-    /** The bytes that the journal has proposed, in its order. */
+    /** Returns an entry's content as a little-endian buffer, as the journal proposed it. */
     static ByteBuffer proposalOf(ByteString content) {
         return content.asReadOnlyByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -229,7 +232,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         return around.contents.large();
     }
 
-    /** Says that the log has not taken what was proposed. */
+    /** Deletes any large-entry file of a proposal that Ratis did not append. */
     void refused(ClientId client, long call) {
         try {
             around.contents.large().refused(client.toByteString(), call);
@@ -238,7 +241,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         }
     }
 
-    /** Says that the engine has opened the log for which this is the {@link #next} one. */
+    /** Records that Ratis has reopened the log with this state machine, which was created by {@link #next}. */
     void opened() {
         isOpened = true;
     }
@@ -254,18 +257,21 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     }
 
     private void appendsHaveEnded(Throwable why) {
-        // The engine fails each later append too, and the first failure has told all there is to know.
+        // Ratis also fails every later append, so only the first failure is reported.
         if (appendsEnded.compareAndSet(null, why)) {
             around.events.changed();
         }
     }
 
-    /** Why the engine appends nothing more to this replica's log; empty while it does, or where the log is ending anyway. */
+    /**
+     * Returns the failure that stopped Ratis from appending to this log, or empty if appends work or the log is
+     * closing.
+     */
     Optional<Throwable> appendsEnded() {
         return isClosing ? Optional.empty() : Optional.ofNullable(appendsEnded.get());
     }
 
-    /** Says that the log cannot be opened again. */
+    /** Fails the replica because its log cannot be reopened. */
     void failed(Throwable cause) {
         around.replica.fail(cause);
     }
@@ -278,13 +284,15 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         return checkpoint;
     }
 
-    /** {@inheritDoc} The checkpoint exists already. Ratis calls this on the thread that applies, and then purges. */
+    /**
+     * {@inheritDoc} Only reports an existing checkpoint. Ratis calls this on the apply thread, and then purges the log.
+     */
     @Override
     public long takeSnapshot() {
         return checkpoint.takeSnapshot(getLastAppliedTermIndex().getIndex(), terms::termOf);
     }
 
-    /** Says that the log ends because this node wants it to. */
+    /** Records that this node is closing the log deliberately. */
     void closing() {
         isClosing = true;
     }
@@ -316,8 +324,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /**
      * {@inheritDoc}
      *
-     * <p>A leader asks for the entry before its log's first, to compare it with the last of a follower that has everything
-     * up to there. Its appender ends for good where it does not get exactly that one.
+     * <p>On a leader, this returns the position just before the log's first entry. The log appender uses that position
+     * as the previous entry for a follower whose log ends there, and stops permanently if it gets any other position.
      */
     @Override
     public SnapshotInfo getLatestSnapshot() {
@@ -339,7 +347,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
                 RaftServer server = getServer().getNow(null);
                 division = server == null ? null : server.getDivision(getGroupId());
             } catch (IOException | RuntimeException e) {
-                // The log is being opened.
+                // The log is still being opened.
                 return null;
             }
         }
@@ -374,7 +382,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /**
      * {@inheritDoc}
      *
-     * <p>The engine asks again where this fails. It asks each new replica, needed or not, and takes null for no.
+     * <p>Ratis calls this again after a failure. It also calls this on every new replica, and treats a null result as
+     * "no snapshot needed".
      */
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
@@ -398,8 +407,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     }
 
     /**
-     * @return null where the replica has got this far by its own log meanwhile. No checkpoint may hold those entries then, so
-     *     Ratis must not purge them.
+     * Records a fetched snapshot and returns its position. Returns null if the replica's own log has reached that
+     * position in the meantime. In that case no checkpoint may cover those entries, so Ratis must not purge them.
      */
     private TermIndex fetched(LogPosition position) {
         if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {
@@ -417,8 +426,9 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /**
      * {@inheritDoc}
      *
-     * <p>Where the engine closes this log alone, this replica stood for election, and the others have answered that it has no
-     * vote. It may have been away while it was made an observer, or removed: the leader will tell it when its log is open again.
+     * <p>If Ratis closes only this log, the replica started an election and the other replicas responded that it is not
+     * a voter. It may have been demoted or removed while it was absent. It learns its role from the leader after the
+     * log is reopened.
      */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
@@ -438,11 +448,13 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         around.replica.fail(cause);
     }
 
-    /** Without the transition, the engine closes the shard when the leader has a checkpoint for it. */
+    /**
+     * Prepares for a snapshot installation. Ratis closes the shard unless the life cycle moves to {@code PAUSED} here.
+     */
     @Override
     public void pause() {
         takeover.end();
-        // Ratis keeps a log that reaches beyond the snapshot even where the two differ. Reopening it deletes it.
+        // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Reopening deletes such a log.
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
         if (logged != null && !logged.equals(installed)) {

@@ -6,15 +6,15 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A file of the engine's log, as it is on disk:
+ * Parses a Ratis segment file. A frame is one entry with its length and checksum.
  *
  * <pre>
- * "RaftLog1"                     once, forced before anything follows
- * length   varint, up to 5 bytes of the entry alone; never begins with a zero byte
- * entry    length bytes          begins with its term and its index
- * CRC32C   4 bytes, big-endian   of length and entry
- * …                              the next entry
- * zeros    up to the file's end  preallocated; a closed file has none
+ * "RaftLog1"                      file header, fsynced before any frame is written
+ * length   varint, up to 5 bytes  size of the entry alone; the first byte is never zero
+ * entry    length bytes           starts with the term and the index
+ * CRC32C   4 bytes, big-endian    covers length and entry
+ * …                               further frames
+ * zeros    to the end of the file preallocated space; absent from a closed segment
  * </pre>
  */
 final class SegmentFrames {
@@ -42,34 +42,37 @@ final class SegmentFrames {
         return content.length >= HEADER.length && Arrays.equals(content, 0, HEADER.length, HEADER, 0, HEADER.length);
     }
 
-    /** Where the first frame begins. */
+    /** Returns the position of the first frame. */
     int first() {
         return HEADER.length;
     }
 
-    /** The place of the last byte that is not zero; -1 where all are. */
+    /** Returns the position of the last non-zero byte, or -1 if all bytes are zero. */
     int lastByteSet() {
         return lastByteSet;
     }
 
-    /** Whether there is nothing from this place on, or nothing but zeros. */
+    /** Returns whether the file contains only zeros, or nothing, from this position on. */
     boolean isEndAt(int position) {
         return lastByteSet < position;
     }
 
-    /** Whether a frame may begin here. */
+    /** Returns whether the byte at this position can be the first byte of a frame. */
     boolean mayBeginAt(int position) {
         return byteAt(position) != 0;
     }
 
-    /** Where the frame at this place ends if its length is right, which may be far behind the file's end. */
+    /**
+     * Returns the end of the frame at this position according to its length field. The result may be far beyond the end
+     * of the file.
+     */
     long endOf(int position) {
         Varint length = varintAt(position);
         long bytes = length.value & 0xFFFF_FFFFL;
         return position + length.bytes + bytes + CHECKSUM_BYTES;
     }
 
-    /** Whether the frame at this place is all there and its checksum fits. */
+    /** Returns whether the frame at this position is complete and has a valid checksum. */
     boolean isWholeAt(int position) {
         long end = endOf(position);
         return end <= content.length && checksumFits(position, (int) end - CHECKSUM_BYTES);
@@ -81,7 +84,10 @@ final class SegmentFrames {
         return (int) checksum.getValue() == ByteBuffer.wrap(content).getInt(checksumAt);
     }
 
-    /** Whether a frame from this place to that one would be whole if its length said so. */
+    /**
+     * Returns whether the bytes from {@code position} to {@code end} would be a valid frame if the length field were
+     * corrected.
+     */
     boolean wouldBeWhole(int position, int end) {
         for (int lengthBytes = 1; lengthBytes <= 4; lengthBytes++) {
             int entryBytes = end - position - lengthBytes - CHECKSUM_BYTES;
@@ -107,13 +113,13 @@ final class SegmentFrames {
         target[at] = (byte) rest;
     }
 
-    /** The term of the entry in the whole frame at this place. */
+    /** Returns the term of the entry at this position. The frame must be valid. */
     long termAt(int position) {
         int at = position + varintAt(position).bytes;
         return byteAt(at) == TERM_TAG ? varintAt(at + 1).value : 0;
     }
 
-    /** The index of the entry in the frame at this place; -1 where it does not begin as an entry does. */
+    /** Returns the index of the entry at this position, or -1 if the bytes do not look like the start of an entry. */
     long indexAt(int position) {
         int at = position + varintAt(position).bytes;
         if (byteAt(at) != TERM_TAG) {
@@ -123,7 +129,7 @@ final class SegmentFrames {
         return byteAt(at) == INDEX_TAG ? varintAt(at + 1).value : -1;
     }
 
-    /** Whether all bytes of one sector of the disk within these bounds are zero. */
+    /** Returns whether the range contains a whole disk sector of zeros. */
     boolean hasHole(int from, int to, int sectorBytes) {
         for (int sector = from + Math.floorMod(-from, sectorBytes); sector + sectorBytes <= to; sector += sectorBytes) {
             if (isZero(sector, sector + sectorBytes)) {
@@ -156,7 +162,9 @@ final class SegmentFrames {
         return new Varint(value, VARINT_BYTES_MAX);
     }
 
-    /** Behind the end, there is what a longer file would have been preallocated with. */
+    /**
+     * Returns the byte at this position. Positions beyond the end of the file read as zero, like preallocated space.
+     */
     private byte byteAt(int position) {
         return position < content.length ? content[position] : 0;
     }

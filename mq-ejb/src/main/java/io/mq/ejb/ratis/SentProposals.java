@@ -9,20 +9,20 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 
 /**
- * What this node has proposed to leaders on other nodes and has not heard of yet. It hears of a proposal when the log brings
- * it, like everything that is committed. A leader's answer counts only where it says that the proposal was not committed.
+ * Tracks the pending proposals that this node has forwarded to leaders on other nodes. A proposal succeeds when its
+ * entry is committed and applied locally. The leader's response is used only to fail a proposal.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class SentProposals {
 
-    /** Names this node in the log's entries. */
+    /** Identifies this node in log entries. */
     private final ClientId self = ClientId.randomId();
 
-    /** By the number that the log's entry will have. */
+    /** The pending proposals by call id. */
     private final Map<Long, Sent> sent = new ConcurrentHashMap<>();
 
-    /** Whether this node would not hear of what it proposes: see {@link #suspend}. */
+    /** Whether new proposals are rejected because a snapshot is being fetched. See {@link #suspend}. */
     private volatile boolean isSuspended;
 
     private record Sent(Proposed proposed, String leader) {}
@@ -31,10 +31,10 @@ final class SentProposals {
         return self;
     }
 
-    /** @return whether the proposal may be sent; otherwise it was refused */
+    /** Registers a proposal. Returns true if it may be sent, or false if it has been rejected. */
     boolean put(long call, Proposed proposed, String leader) {
         sent.put(call, new Sent(proposed, leader));
-        // Read once: if it changed in between, a proposal that was refused might be sent.
+        // Read the flag only once. Otherwise a concurrent change could let a rejected proposal be sent.
         boolean isRefused = isSuspended;
         if (isRefused) {
             end(call, ProposalOutcome.NOT_READY, null);
@@ -43,9 +43,10 @@ final class SentProposals {
     }
 
     /**
-     * Answers all callers that the outcome is unknown, and refuses what comes next. This node is about to take over another
-     * node's checkpoint, and the log will not bring it the entries before that; some of its own proposals may be among them.
-     * Callers must not wait meanwhile, since a checkpoint is put in place only when nobody waits.
+     * Fails all pending proposals with an unknown outcome, and rejects new proposals until {@link #resume}.
+     *
+     * <p>Called before this node fetches a snapshot. The node will never apply the entries that the snapshot covers,
+     * and these may include its own proposals. Also, a snapshot can be installed only while no proposal is pending.
      */
     void suspend() {
         isSuspended = true;
@@ -58,7 +59,10 @@ final class SentProposals {
         isSuspended = false;
     }
 
-    /** Takes out the proposal that has become this entry of the log; empty where no caller of this node waits for it. */
+    /**
+     * Removes and returns the proposal that produced this log entry, or returns empty if no local caller is waiting for
+     * the entry.
+     */
     Optional<Proposal> take(StateMachineLogEntryProto entry) {
         if (sent.isEmpty() || !entry.getClientId().equals(self.toByteString())) {
             return Optional.empty();
@@ -67,7 +71,9 @@ final class SentProposals {
                 .map(found -> found.proposed().proposal());
     }
 
-    /** Says that the leader has answered, or will not answer any more. */
+    /**
+     * Handles the leader's response, or the lack of a response. A committed proposal stays pending until it is applied.
+     */
     void end(long call, ProposalOutcome outcome, Throwable cause) {
         if (outcome != ProposalOutcome.COMMITTED) {
             Sent ended = sent.remove(call);
@@ -77,7 +83,10 @@ final class SentProposals {
         }
     }
 
-    /** Says which replica leads. Nobody can say whether it will commit what was sent to an earlier leader. */
+    /**
+     * Handles a leader change. Proposals sent to an earlier leader fail with an unknown outcome, because the new leader
+     * may or may not commit them.
+     */
     void leads(String leader) {
         sent.forEach((call, each) -> {
             if (!each.leader().equals(leader)) {

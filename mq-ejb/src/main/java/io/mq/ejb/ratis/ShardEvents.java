@@ -4,14 +4,14 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.journal.RaftLog.Replica;
 import java.util.concurrent.CompletableFuture;
 
-/** What a shard's log tells and asks the node that keeps a replica, on threads of the engine: nothing here may wait. */
+/** Callbacks from a shard's Raft log to the node. They run on Ratis threads and must not block. */
 public interface ShardEvents {
 
-    /** Ignores what it is told, and has no snapshots to fetch. */
+    /** Ignores all events and cannot fetch snapshots. */
     ShardEvents NONE = new ShardEvents() {
         @Override
         public void changed() {
-            // Nobody wants to know.
+            // There is no listener to notify.
         }
 
         @Override
@@ -20,19 +20,20 @@ public interface ShardEvents {
         }
     };
 
-    /** Whether what the log takes next may be written to a {@link PayloadLog}. */
+    /** Returns whether the payloads of new entries may be written to a {@link PayloadLog}. */
     default boolean mayKeepPayloadsApart() {
         return true;
     }
 
-    /** Another replica leads, or this one has begun or ceased to, or there are other replicas. */
+    /** Called when the leader, this replica's role or the set of replicas has changed. */
     void changed();
 
     /**
-     * The leader's log no longer has what this replica lacks: a snapshot is to be {@linkplain Replica#install installed}.
+     * Fetches and {@linkplain Replica#install installs} a snapshot. Called when the leader has purged entries that this
+     * replica needs.
      *
-     * @param leader the replica that has one
-     * @return the position up to which the replica holds everything then
+     * @param leader the peer id of the replica to fetch from
+     * @return the log position that the replica has reached after the installation
      */
     CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica replica);
 }

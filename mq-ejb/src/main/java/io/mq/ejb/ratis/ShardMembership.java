@@ -20,30 +20,32 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * What this node can have changed about who keeps replicas of a shard and who leads it. Everything is agreed upon by the
- * replicas themselves.
+ * Requests changes to a shard's replicas, voters and leader. Every change is agreed through Raft.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ShardMembership {
 
-    /** The engine takes nothing meanwhile, and goes on where the other does not lead by then. */
+    /**
+     * The timeout of a leadership transfer. The old leader rejects proposals during the transfer, and resumes after the
+     * timeout.
+     */
     private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
 
     private final RatisNode node;
     private final ShardReplica replica;
 
-    /** @param replica this node's own */
+    /** @param replica this node's replica of the shard */
     public ShardMembership(RatisNode node, ShardReplica replica) {
         this.node = node;
         this.replica = replica;
     }
 
     /**
-     * Adds a replica once it has taken over what there is: as a voter where there are fewer than so many, else as an
-     * observer. For the leader.
+     * Adds a replica once it has caught up. It becomes a voter if there are fewer than {@code votersMax} voters, and an
+     * observer otherwise. Call this on the leader.
      *
-     * @param replaced one that goes at the same time; none is one that is no replica
+     * @param replaced a replica to remove in the same change; ignored if it is not a member
      */
     public CompletableFuture<Void> add(String peerId, String address, Optional<String> replaced, int votersMax)
             throws IOException {
@@ -55,14 +57,14 @@ public final class ShardMembership {
         });
     }
 
-    /** Removes a replica. For the leader. */
+    /** Removes a replica. Call this on the leader. */
     public CompletableFuture<Void> remove(String peerId) throws IOException {
         return change(roles -> roles.remove(peerId));
     }
 
     /**
-     * Has an observer vote, a voter observe, or both at once. For the leader, which goes on voting. Fails at once where the
-     * observer has yet to take over so much that others would wait for it.
+     * Promotes an observer, demotes a voter, or does both in one change. Call this on the leader, which cannot be
+     * demoted. Fails immediately if the observer lags so far that it would delay commits.
      */
     public CompletableFuture<Void> changeVoters(Optional<String> promoted, Optional<String> demoted)
             throws IOException {
@@ -83,7 +85,7 @@ public final class ShardMembership {
         });
     }
 
-    /** What the replicas of a shard are to be: lists that may be changed. */
+    /** The mutable lists of voters and observers for a new Raft configuration. */
     private record Roles(List<RaftPeer> voters, List<RaftPeer> observers) {
 
         boolean has(String peerId) {
@@ -107,7 +109,7 @@ public final class ShardMembership {
         }
     }
 
-    /** Fails where somebody else changes something at the same time. */
+    /** Changes the Raft configuration with a compare-and-set, which fails if there is a concurrent change. */
     private CompletableFuture<Void> change(Consumer<Roles> change) throws IOException {
         RaftConfiguration current =
                 node.server().getDivision(node.group(replica.shard())).getRaftConf();
@@ -128,8 +130,8 @@ public final class ShardMembership {
     }
 
     /**
-     * Hands leadership over. For the leader; nothing is lost where the other cannot take it. Fails at once where that has yet
-     * to take over so much that nobody would lead for long.
+     * Transfers leadership to another replica. Call this on the leader. A failed transfer loses no data. Fails
+     * immediately if the target lags so far that the shard would be unavailable for a long time.
      */
     public CompletableFuture<Void> transfer(String peerId) throws IOException {
         Optional<String> late = whyLate(replica.status(), peerId);
@@ -146,7 +148,7 @@ public final class ShardMembership {
                 TRANSFER_TIMEOUT_MILLIS)));
     }
 
-    /** Why a replica is not near the end of the log; empty where it is. */
+    /** Returns the reason why a replica does not count as caught up, or empty if it has caught up. */
     private Optional<String> whyLate(ShardStatus status, String peerId) {
         Long lag = status.lags().get(peerId);
         if (lag == null) {
@@ -159,8 +161,8 @@ public final class ShardMembership {
     }
 
     /**
-     * Has this replica stand for election at once instead of waiting for the leader's silence to last. It deposes a leader
-     * that is well, so it is for who knows that it is not.
+     * Starts an election immediately instead of waiting for the election timeout. This deposes even a healthy leader,
+     * so call it only when the leader is known to have failed.
      */
     public void standForElection(String formerLeader) throws IOException {
         RaftServer server = node.server();
@@ -169,7 +171,7 @@ public final class ShardMembership {
             return;
         }
         LogEnd end = status.end();
-        // The engine refuses an empty log's own end here, and takes zeros for it.
+        // Ratis rejects index -1 for an empty log here, but accepts term 0 and index 0.
         TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
         var unused = GuardedServer.of(server)
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()

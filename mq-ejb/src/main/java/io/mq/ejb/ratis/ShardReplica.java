@@ -29,16 +29,18 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * This node's replica of a shard: its log is opened, and says what it knows of the shard.
+ * This node's replica of a shard. Creates and reopens the shard's Raft log, and reports its Raft state.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ShardReplica {
 
-    /** What a replica may lack that keeps up: more than are under way to it. */
+    /**
+     * The maximum lag at which a replica counts as caught up. This exceeds the number of entries normally in flight.
+     */
     static final long LAG_ENTRIES_MAX = 100;
 
-    /** To close the log, and to read all of it again: it may have a gibibyte. */
+    /** Allows time to close the log and to read all of it again, which can be 1 GiB. */
     private static final Duration REOPEN_TIMEOUT = RatisNode.CLOSE_TIMEOUT.multipliedBy(2);
 
     private final RatisNode node;
@@ -53,7 +55,7 @@ public final class ShardReplica {
         return shard;
     }
 
-    /** Whether this node keeps a replica, be it one that has yet to be added. */
+    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
     public boolean isHere() {
         if (!node.isStarted()) {
             return false;
@@ -67,12 +69,18 @@ public final class ShardReplica {
         return false;
     }
 
-    /** Whether the replica's log is open: it is not once a disk has failed, or the others do not count this replica any more. */
+    /**
+     * Returns whether the Raft log is open. Ratis closes it after a disk failure, or when the other replicas no longer
+     * count this replica as a member.
+     */
     public boolean isOpen() throws IOException {
         return !division().getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
-    /** Why this replica's log has to be opened anew; empty where it need not, but for {@link #isVoterByNameOnly}. */
+    /**
+     * Returns the reason why the Raft log must be reopened, or empty if there is none. Does not check
+     * {@link #isVoterByNameOnly}.
+     */
     public Optional<String> whyToReopen() {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
         Optional<Throwable> appendsEnded = stateMachine.appendsEnded();
@@ -89,9 +97,9 @@ public final class ShardReplica {
     }
 
     /**
-     * Whether the others count this replica as an observer, and the engine runs it as a voter: it would stand for election
-     * when the leader is gone, and be outvoted. The engine says what a replica is when it opens the log, and makes a voter of
-     * an observer later, but not the other way round.
+     * Returns whether this replica is configured as an observer but still runs as a voter. It would then start an
+     * election when the leader fails, and be rejected. Ratis can promote a running observer, but applies a demotion
+     * only when it opens the log.
      */
     boolean isObserverByNameOnly() {
         try {
@@ -102,15 +110,16 @@ public final class ShardReplica {
         }
     }
 
-    /** Whether a replica has no vote, as far as its log goes. */
+    /** Returns whether a replica is an observer according to the configuration in its own log. */
     static boolean isObserver(Division replica) {
         return replica.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
                 .anyMatch(peer -> peer.getId().equals(replica.getId()));
     }
 
     /**
-     * Whether the others count this replica as a voter, and Ratis still waits for the leader to say that it has caught up. A
-     * leader never says so to a replica that it has added as an observer. For a moment that is as it should be.
+     * Returns whether this replica is configured as a voter, but Ratis is still waiting for the leader to confirm that
+     * it has caught up. This is normal for a moment. However, a leader never sends the confirmation to a replica that
+     * was added as an observer.
      */
     public boolean isVoterByNameOnly() {
         try {
@@ -125,7 +134,7 @@ public final class ShardReplica {
         }
     }
 
-    /** Has the engine open this replica's log anew; what was applied is not applied again. */
+    /** Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. */
     public void reopen() throws IOException {
         RaftServer server = node.server();
         RaftGroup group = RaftGroup.valueOf(node.group(shard));
@@ -140,18 +149,18 @@ public final class ShardReplica {
             });
             log.reopened();
         } catch (IOException | RuntimeException e) {
-            // The engine may hold its files, so that only a restart helps.
+            // Ratis may still hold the log's files, so only a restart can recover.
             log.stateMachine().failed(e);
             throw e;
         }
     }
 
-    /** Begins the shard with this replica alone. */
+    /** Creates the shard's Raft group with this replica as its only member. */
     public void form() throws IOException {
         begin(RaftGroup.valueOf(node.group(shard), node.self()));
     }
 
-    /** Begins a replica that waits to be added by the leader. */
+    /** Creates an empty replica, which waits for the leader to add it to the Raft group. */
     public void await() throws IOException {
         begin(RaftGroup.valueOf(node.group(shard)));
     }
@@ -169,8 +178,8 @@ public final class ShardReplica {
     }
 
     /**
-     * The replica that leads, as far as this node knows; its own only once it has applied what earlier leaders have
-     * committed.
+     * Returns the leader known to this node. The local replica is returned only once it has applied all entries
+     * committed by earlier leaders.
      */
     public Optional<String> leader() {
         try {
@@ -184,8 +193,8 @@ public final class ShardReplica {
     }
 
     /**
-     * Whether this replica has applied nearly all that is committed. A leader tells its followers how far that is with what it
-     * sends them; one whose log does not reach back to what the follower lacks says nothing.
+     * Returns whether this replica has applied nearly all committed entries. A follower learns the leader's commit
+     * index from appends, so the result is false while the follower needs a snapshot.
      */
     public boolean isUpToDate() throws IOException {
         Division division = division();
@@ -198,7 +207,7 @@ public final class ShardReplica {
                         .anyMatch(each -> each.getCommitIndex() - info.getLastAppliedIndex() <= LAG_ENTRIES_MAX);
     }
 
-    /** How far a replica has applied its log, and how far it knows the log to be committed. */
+    /** A replica's applied index and the commit index known to it. */
     public record Progress(long appliedIndex, long commitIndex) {}
 
     public Progress progress() throws IOException {
@@ -207,7 +216,10 @@ public final class ShardReplica {
                 division.getInfo().getLastAppliedIndex(), division.getRaftLog().getLastCommittedIndex());
     }
 
-    /** How long ago this replica heard from the leader that it follows; very long ago where it follows none. */
+    /**
+     * Returns the time since this follower last heard from its leader, or an effectively infinite duration if it is not
+     * a follower.
+     */
     public Duration sinceLeaderWasHeard() throws IOException {
         RoleInfoProto role = division().getInfo().getRoleInfoProto();
         return role.hasFollowerInfo()
@@ -215,7 +227,7 @@ public final class ShardReplica {
                 : ChronoUnit.FOREVER.getDuration();
     }
 
-    /** @throws IOException where this node keeps no replica, or not any more, or one whose log has ended */
+    /** @throws IOException if this node has no replica of the shard, or the replica's log is closed */
     public ShardStatus status() throws IOException {
         Division division = division();
         DivisionInfo info = division.getInfo();
@@ -246,13 +258,13 @@ public final class ShardReplica {
         }
     }
 
-    /** For each other replica, where this one leads: up to where its log is known to be alike. */
+    /** Returns the match index of each follower, or an empty map if this replica is not the leader. */
     static Map<String, Long> matching(Division division) {
         if (!division.getInfo().isLeader()) {
             return Map.of();
         }
         Map<String, Long> matching = new HashMap<>();
-        // In the same order as the indexes.
+        // Ratis lists the followers and their match indexes in the same order.
         List<ServerRpcProto> followers =
                 division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
         long[] indexes = division.getInfo().getFollowerMatchIndices();

@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A shard as one of its replicas sees it.
+ * A shard's Raft state as seen by one replica.
  *
- * @param isLeading whether this replica leads and has applied all that earlier leaders have committed
- * @param leader the replica that leads; empty where none is known
+ * @param isLeading whether this replica is the leader and has applied all entries committed by earlier leaders
+ * @param leader the leader's peer id; empty if unknown
  * @param voters the replicas that vote
- * @param observers those that have everything too, but nobody waits for
- * @param isSettled whether these are agreed upon, and not just being changed
- * @param end of this replica's log
- * @param matching where this replica leads: for each other, up to where its log is known to be alike
+ * @param observers the replicas that receive the log but do not count towards a majority
+ * @param isSettled whether the configuration is committed and no change is in progress
+ * @param end the last entry of this replica's log
+ * @param matching the match index of each follower; empty unless this replica is the leader
  */
 public record ShardStatus(
         boolean isLeading,
@@ -32,14 +32,14 @@ public record ShardStatus(
         LogEnd end,
         Map<String, Long> matching) {
 
-    /** All of them, whether they vote or not. */
+    /** Returns the voters and the observers. */
     public Set<String> replicas() {
         Set<String> all = new TreeSet<>(voters);
         all.addAll(observers);
         return all;
     }
 
-    /** What a replica is here that is there. */
+    /** Returns the role of a replica, assuming that its node is reachable. */
     public Role roleOf(String peerId) {
         if (leader.equals(Optional.of(peerId))) {
             return Role.LEADER;
@@ -49,14 +49,14 @@ public record ShardStatus(
         return observers.contains(peerId) ? Role.OBSERVER : Role.ABSENT;
     }
 
-    /** How many entries of this log, which leads, the other replica is not known to have. */
+    /** Returns how many entries each follower is behind this leader. */
     public Map<String, Long> lags() {
         Map<String, Long> lags = new HashMap<>();
         matching.forEach((peer, index) -> lags.put(peer, Math.max(0, end.index() - index)));
         return lags;
     }
 
-    /** Of those of these replicas that vote, the one that is known to have most of this log, which leads. */
+    /** Returns the voter among {@code peers} with the highest match index. Empty unless this replica is the leader. */
     public Optional<String> nearest(Collection<String> peers) {
         return matching.entrySet().stream()
                 .filter(each -> peers.contains(each.getKey()) && voters.contains(each.getKey()))

@@ -12,18 +12,23 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * The terms of a log's committed entries, also of those that the log has given up, kept in a file: a leader may need the
- * term of the entry before its log's first after a restart, too. One thread at a time notes, any may ask.
+ * Persists the terms of a Raft log's committed entries, including purged entries. A leader needs the term of the entry
+ * just before its log's first entry, even after a restart.
+ *
+ * <p>Only one thread at a time may write. Any thread may read.
  */
 final class TermHistory {
 
-    /** More than anybody can be behind: a term that is noted has had an entry committed in it. */
+    /**
+     * The number of terms to keep. Only terms with a committed entry count, so no follower can be this many terms
+     * behind.
+     */
     private static final int TERMS_MAX = 1_000;
 
     private final Disk disk;
     private final Path file;
 
-    /** By the first index that is known to have each. */
+    /** Maps the first known index of each term to that term. */
     private final ConcurrentNavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
 
     private TermHistory(Disk disk, Path file) {
@@ -31,7 +36,7 @@ final class TermHistory {
         this.file = file;
     }
 
-    /** @throws IOException where the file is there but cannot be read */
+    /** @throws IOException if the file exists but cannot be read */
     static TermHistory open(Disk disk, Path file) throws IOException {
         TermHistory history = new TermHistory(disk, file);
         if (disk.exists(file)) {
@@ -50,9 +55,9 @@ final class TermHistory {
     }
 
     /**
-     * Durable where it is a new term.
+     * Records the term of an entry. A new term is durable when this method returns.
      *
-     * @param index nothing happens where a later one was noted before: a log that is read again
+     * @param index ignored if a later index is already recorded, as happens during a replay
      */
     void note(long term, long index) throws IOException {
         Map.Entry<Long, Long> last = terms.lastEntry();
@@ -72,7 +77,7 @@ final class TermHistory {
         disk.replace(file, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Empty where the entry is before the first that was noted. */
+    /** Returns the term of an entry, or empty if the entry precedes the recorded history. */
     OptionalLong termOf(long index) {
         Map.Entry<Long, Long> found = terms.floorEntry(index);
         return found == null ? OptionalLong.empty() : OptionalLong.of(found.getValue());

@@ -1,37 +1,36 @@
 package io.mq.ejb.ratis;
 
 /**
- * Tells the end of a log that a power cut has torn from a log that is damaged.
+ * Distinguishes a Raft log whose last write was torn by a power failure from a corrupt log.
  *
- * <p>An entry is acknowledged by a replica once its bytes have been forced, and what was forced is there as a whole after
- * a power cut. So an entry of which a part is missing was never forced, never acknowledged by this replica, and may be
- * cut off; whether the entry was committed is for the others, of whom a majority has it then. The part that is missing
- * never reached the disk, and is what the file was preallocated with: zeros. That, and only that, is taken for a tear:
+ * <p>A replica acknowledges an entry only after an fsync, and fsynced data survives a power failure intact. An
+ * incomplete entry was therefore never acknowledged by this replica and can be truncated. If the entry was committed, a
+ * majority of the replicas still has it. Bytes that never reached the disk read as zeros, because the file is
+ * preallocated. An entry counts as torn only if all of these conditions hold:
  *
  * <ul>
- *   <li>The entry is the last one: only zeros follow it, or the file's end does, and no entry that is whole begins behind
- *       it.
- *   <li>Its end is missing, or a sector in it.
- *   <li>It is not an entry that is all there but for a length that is wrong.
+ *   <li>It is the last entry: only zeros or the end of the file follow it, and no valid entry starts after it.
+ *   <li>Its end, or a whole sector within it, is missing.
+ *   <li>It is not a complete entry with a corrupt length field.
  * </ul>
  *
- * A wrong checksum alone is no tear: nothing is missing, so it may have been forced once, and its bytes have changed since.
- * Where the beginning is what is missing, nobody can say how many entries there were; that is refused, too.
+ * <p>A checksum mismatch alone counts as corruption, because the entry may have been fsynced and damaged later. A
+ * missing start of the entry also counts as corruption, because the number of lost entries is then unknown.
  */
 final class TornTail {
 
-    /** The least that a disk writes as a whole. */
+    /** The smallest unit that a disk writes atomically. */
     private static final int SECTOR_BYTES = 512;
 
-    /** The last byte that is set may be followed by zeros that belong to the checksum. */
+    /** A checksum can end in up to three zero bytes, which look like preallocated space. */
     private static final int ZEROS_OF_A_CHECKSUM_MAX = 3;
 
     private final SegmentFrames frames;
 
-    /** Where the first frame begins that is not whole. */
+    /** The position of the first invalid frame. */
     private final int position;
 
-    /** Of the entry in that frame. */
+    /** The log index that the invalid frame should have. */
     private final long index;
 
     TornTail(SegmentFrames frames, int position, long index) {
@@ -63,7 +62,10 @@ final class TornTail {
         return false;
     }
 
-    /** The index is compared first, so that little of what clients have sent is taken for an entry and looked into. */
+    /**
+     * Returns whether a valid entry follows the invalid frame. The index is checked first, so that user data rarely
+     * causes a checksum computation.
+     */
     private boolean isFollowed() {
         int last = frames.lastByteSet();
         long indexMax = index + (last - position);

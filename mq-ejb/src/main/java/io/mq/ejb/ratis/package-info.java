@@ -1,5 +1,2 @@
-/**
- * The shards' logs, which Apache Ratis, the consensus engine, keeps alike on all nodes, behind
- * {@link io.mq.core.journal.RaftLog}; and this node's replicas of them.
- */
+/** Implements {@link io.mq.core.journal.RaftLog} with Apache Ratis, and manages this node's replicas of the shards. */
 package io.mq.ejb.ratis;

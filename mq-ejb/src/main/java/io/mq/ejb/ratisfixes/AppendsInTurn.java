@@ -27,31 +27,39 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Orders the requests that one follower's log receives. Ratis 3.2.2 checks an append against the log, accepts it, and writes it
- * later, by way of the common pool. Until then it checks other requests against a log that is about to change, so this class keeps
- * these rules (docs/decisions/0013):
+ * Orders the requests that one follower's Raft log receives. Ratis 3.2.2 validates and accepts an append, but writes it
+ * later on the common pool. Until then it validates other requests against a log that is about to change. This class
+ * therefore enforces these rules (docs/decisions/0013):
  *
  * <ul>
- *   <li>Appends reach Ratis in the order of their arrival. One waits for unfinished appends that overlap it or come from a
- *       leader of another term.
+ *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to
+ *     another term.
  *   <li>A request without entries does not advance the commit index while an append is unfinished.
- *   <li>Votes and elections wait until the log has all accepted entries.
- *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those in memory.
+ *   <li>Votes and elections wait until the log contains all accepted entries.
+ *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those entries in memory.
  * </ul>
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class AppendsInTurn {
 
-    /** A leader has two appends outstanding, but sends more after each timeout. They would fill a stuck follower's heap. */
+    /**
+     * Limits unfinished appends. A leader normally has two outstanding, but sends more after each timeout, which would
+     * fill a stuck follower's heap.
+     */
     static final int UNFINISHED_MAX = 6;
 
     private static final long POLL_MILLIS = 5;
 
-    /** By then the candidate has asked again, or has won without this replica. */
+    /**
+     * How long a vote waits for appends. After this time the candidate has retried, or has won without this replica.
+     */
     private static final long VOTE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Not the common pool: Ratis may block while it accepts an append, and needs that pool to write one. */
+    /**
+     * Runs retries outside the common pool. Ratis may block while accepting an append, and needs the common pool to
+     * write appends.
+     */
     private static final Executor LATER = CompletableFuture.delayedExecutor(
             POLL_MILLIS,
             TimeUnit.MILLISECONDS,
@@ -59,19 +67,19 @@ public final class AppendsInTurn {
 
     private final Consumer<Throwable> onAppendsEnded;
 
-    /** Held while Ratis checks a request, but not while it writes. Guards the fields below. */
+    /** Held while Ratis validates a request, but not while it writes. Guards the fields below. */
     private final Lock checking = new ReentrantLock();
 
     private final Condition appendFinished = checking.newCondition();
     private final Queue<Append> waiting = new ArrayDeque<>();
 
-    /** Passed to Ratis and not answered yet. */
+    /** The appends that were passed to Ratis and have no reply yet. */
     private final List<Append> accepted = new ArrayList<>();
 
     private final UnappliedEntries unapplied = new UnappliedEntries();
     private boolean isRetryScheduled;
 
-    /** 0 until the first append. */
+    /** The limit on unapplied bytes, or 0 until the first append reads it from the Ratis configuration. */
     private long unappliedBytesMax;
 
     private record Append(
@@ -94,12 +102,12 @@ public final class AppendsInTurn {
         }
     }
 
-    /** @param onAppendsEnded is told when Ratis will append nothing more until the log is reopened */
+    /** @param onAppendsEnded called when Ratis can append no more entries until the log is reopened */
     public AppendsInTurn(Consumer<Throwable> onAppendsEnded) {
         this.onAppendsEnded = onAppendsEnded;
     }
 
-    /** @throws IOException where too many appends are unfinished; the leader sends this one again */
+    /** @throws IOException if too many appends are unfinished; the leader then resends the request */
     CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer server, Division replica, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
@@ -119,7 +127,10 @@ public final class AppendsInTurn {
         return append.reply;
     }
 
-    /** Without a previous entry, Ratis commits one index beyond the request's last, where an obsolete entry may be. */
+    /**
+     * Caps the commit index at the request's last entry. If a request has no previous entry, Ratis would commit one
+     * index further, where the log may hold an obsolete entry.
+     */
     private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
         long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
         return request.hasPreviousLog() || request.getLeaderCommit() <= last
@@ -128,8 +139,9 @@ public final class AppendsInTurn {
     }
 
     /**
-     * Ratis takes an accepted entry for the request's previous one, and then commits what is on its disk at that index: perhaps an
-     * entry of an earlier term that the accepted one is about to replace. A heartbeat never waits, or the leader would step down.
+     * Passes a heartbeat to Ratis, without its commit index if an append is unfinished. Ratis would match the heartbeat
+     * against an accepted entry, but commit the entry that is on disk at that index. That may be an obsolete entry of
+     * an earlier term. A heartbeat must never wait, or the leader would step down.
      */
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
@@ -147,10 +159,10 @@ public final class AppendsInTurn {
     }
 
     /**
-     * Has Ratis vote, or start an election, once its log has all accepted entries. Otherwise it could acknowledge an entry to the
-     * old leader after voting for a candidate that lacks it.
+     * Runs a vote or the start of an election once the log contains all accepted entries. Otherwise this replica could
+     * acknowledge an entry to the old leader after voting for a candidate that lacks the entry.
      *
-     * @throws IOException where the log does not get them soon
+     * @throws IOException if the accepted entries do not reach the log in time
      */
     <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
         long start = System.nanoTime();
@@ -171,7 +183,9 @@ public final class AppendsInTurn {
         }
     }
 
-    /** Fails all unfinished appends: Ratis drops its write queue when it installs a snapshot, and never answers them. */
+    /**
+     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot, and never replies to them.
+     */
     void snapshotInstalled() {
         List<Append> dropped = new ArrayList<>();
         checking.lock();
@@ -214,7 +228,10 @@ public final class AppendsInTurn {
         }
     }
 
-    /** Uncommitted entries never hold back an append, which may be the one that commits them. */
+    /**
+     * Returns whether the limit on unapplied bytes allows the append. Uncommitted entries alone never block an append,
+     * because that append may be needed to commit them.
+     */
     private boolean hasRoom(Append next) {
         DivisionInfo info = next.replica.getInfo();
         long applied = info.getLastAppliedIndex();
@@ -223,7 +240,7 @@ public final class AppendsInTurn {
                 || applied >= next.replica.getRaftLog().getLastCommittedIndex();
     }
 
-    /** As much as the log may keep in memory anyway. */
+    /** Returns the limit on unapplied bytes, which equals the size of Ratis's segment cache. */
     private long unappliedBytesMax(RaftServer server) {
         if (unappliedBytesMax == 0) {
             unappliedBytesMax = Log.segmentCacheSizeMax(server.getProperties()).getSize();
@@ -256,10 +273,10 @@ public final class AppendsInTurn {
     }
 
     private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
-        // A refusal before anything is appended does not affect later appends.
+        // An immediate rejection has appended nothing, so it does not affect later appends.
         boolean isRefused = answer.isCompletedExceptionally();
         var unused = answer.whenComplete((reply, failure) -> {
-            // Before the reply: the heartbeat that follows it brings the commit index.
+            // Remove the append before replying, so that the leader's next heartbeat can advance the commit index.
             boolean isAwaited = remove(append);
             if (failure == null) {
                 append.reply.complete(reply);
@@ -275,11 +292,11 @@ public final class AppendsInTurn {
         });
     }
 
-    /** @return whether other appends wait */
+    /** Removes a finished append, and returns whether other appends are waiting. */
     private boolean remove(Append finished) {
         checking.lock();
         try {
-            // To compare the requests would be to compare all their bytes.
+            // Compare by identity, because equals() would compare every byte of the requests.
             accepted.removeIf(each -> each == finished);
             appendFinished.signalAll();
             return !waiting.isEmpty();

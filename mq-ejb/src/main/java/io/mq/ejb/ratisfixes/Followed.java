@@ -1,24 +1,26 @@
 package io.mq.ejb.ratisfixes;
 
 /**
- * A state machine that has the followers told at once what is committed. The engine alone tells them with the next entry or
- * heartbeat, which is late for callers that wait at one of them. The state machine also says when other replicas may ask it
- * something.
+ * The state machine's hooks for {@link LastingAppender} and {@link GuardedServer}.
+ *
+ * <p>The hooks let a leader notify followers of a commit immediately. Ratis alone would wait for the next entry or
+ * heartbeat, which delays clients that are waiting at a follower. They also control when requests from other replicas
+ * are accepted.
  */
 public interface Followed {
 
-    /** @param wake has a follower be told what it does not know */
+    /** Registers a callback that sends the current commit index to one follower. */
     void following(Runnable wake);
 
-    /** The follower is told no more. */
+    /** Removes a callback that was registered with {@link #following}. */
     void followingEnds(Runnable wake);
 
     /**
-     * Whether other replicas' requests may come. While its log is opened a second time, the others go on sending, and
-     * Ratis 3.2.2 fails to open it where it is asked something meanwhile.
+     * Returns whether requests from other replicas are accepted. They keep sending while the log is reopened, and Ratis
+     * 3.2.2 fails to open a log that receives a request at that time.
      */
     boolean isTakingRequests();
 
-    /** Orders the requests to this replica's log, from when the log is opened until it is closed. */
+    /** Returns the object that orders the requests to this replica's log while the log is open. */
     AppendsInTurn appends();
 }

@@ -24,11 +24,13 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A node's Ratis server, as other nodes reach it. It takes {@linkplain AppendsInTurn appends in turn}, and nothing that is
- * meant for another replica: a node that has lost its data begins as a new replica at the address of the former one, to
- * which the leader goes on sending until the one has taken the place of the other. Ratis 3.2.2 does not look for whom a
- * request is; the new replica would stand for election before it has a vote, find that it has none, and end.
- * Nor does it take anything for a replica whose log is just being opened or closed.
+ * Wraps the Ratis server to guard it against requests from other nodes. The wrapper
+ * {@linkplain AppendsInTurn orders appends}, and rejects requests while a log is opening or closing.
+ *
+ * <p>It also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that has lost
+ * its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id until it is
+ * replaced. If the new replica accepted those requests, it would start an election before it is a voter, be rejected,
+ * and shut down.
  */
 public final class GuardedServer {
 
@@ -77,7 +79,8 @@ public final class GuardedServer {
         }
         AppendEntriesRequestProto logged = asLogged(sent, replica.getStateMachine());
         CompletableFuture<AppendEntriesReplyProto> reply = appends.append(server, replica, logged);
-        // A piece that is not an entry's last leaves nothing to log, but the leader expects the reply to an append.
+        // A non-final chunk of a large entry appends nothing, but the leader expects an append reply, not a heartbeat
+        // reply.
         return logged.getEntriesCount() > 0
                 ? reply
                 : reply.thenApply(each -> each.toBuilder().setIsHearbeat(false).build());
@@ -111,7 +114,7 @@ public final class GuardedServer {
         return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
     }
 
-    /** The head of a request from one replica to another; empty for anything else. */
+    /** Returns the header of a replica-to-replica request, or empty for any other argument. */
     private static Optional<RaftRpcRequestProto> head(Object argument) {
         if (argument instanceof AppendEntriesRequestProto request) {
             return Optional.of(request.getServerRequest());

@@ -5,34 +5,34 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * The content of a log's large entries, which the engine's log has only stand-ins for. Other replicas are sent the content in
- * pieces, the last of them with the stand-in.
+ * Stores the contents of large entries, for which the Raft log holds only placeholders. The leader sends such content
+ * to followers in chunks, and a follower appends the placeholder after the last chunk.
  */
 public interface LargeContents {
 
-    /** A state machine whose log has such entries. */
+    /** A state machine whose Raft log can contain large entries. */
     interface Owner {
         LargeContents largeContents();
     }
 
-    /** Whether an entry of the engine's log is a stand-in. */
+    /** Returns whether a log entry is a placeholder for large content. */
     boolean isStandIn(LogEntryProto logged);
 
     /**
-     * A stand-in with a piece of its content.
+     * Returns the placeholder entry with one chunk of its content attached.
      *
-     * @param offset of the piece; 0 for the first
+     * @param offset the byte offset of the chunk within the content
      */
     LogEntryProto withPiece(LogEntryProto standIn, int offset) throws IOException;
 
-    /** The offset of the piece that follows; 0 where this one is the last. */
+    /** Returns the offset of the next chunk, or 0 if the given chunk is the last. */
     int nextOffset(LogEntryProto withPiece);
 
     /**
-     * Keeps large content that a leader has sent.
+     * Stores the large content in an append request from the leader.
      *
-     * @return what is left for the engine's log; without entries where a piece has come that is not the last
-     * @throws IOException also where a piece before this one is missing
+     * @return the request to pass to Ratis, which has no entries after a non-final chunk
+     * @throws IOException if the content cannot be stored or an earlier chunk is missing
      */
     AppendEntriesRequestProto keep(AppendEntriesRequestProto sent) throws IOException;
 }

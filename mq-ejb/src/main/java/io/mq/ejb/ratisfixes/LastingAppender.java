@@ -15,20 +15,19 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Sends a leader's log to a follower; goes on after a failure, with all that it knows of the follower, and looks at once where
- * there is something to tell it.
+ * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around three
+ * problems in Ratis 3.2.2:
  *
- * <p>A follower that comes back may answer between the moment when the appender looks whether the log still has what it needs
- * and the moment when the appender reads it; the appender then fails on an entry that is gone, and in Ratis 3.2.2 nobody
- * starts it again: RATIS-2499. The follower would hear nothing any more, for as long as this leader leads.
- *
- * <p>And where a connection is lost, so are the answers to what was sent over it, and the engine goes on behind that. It
- * learns whether the follower has it from the answer to the next entry; heartbeats do not tell. Where nothing more is
- * published, whoever has published the last would wait for ever.
- *
- * <p>A follower that answers nothing is sent nothing but heartbeats until it does. The engine would go on reading its log for
- * it: where another replica is at the address of one that is gone, and refuses what is meant for that, the whole log again and
- * again, all of it into its memory.
+ * <ul>
+ *   <li>The appender fails if it reads a purged entry, and is never restarted (RATIS-2499). This happens when a
+ *     returning follower replies between the appender's check for the entry and its read. The follower would receive
+ *     nothing more from this leader. This class continues after a failure, and keeps its state for the follower.
+ *   <li>Replies are lost when a connection breaks. Ratis learns the follower's position only from the reply to the next
+ *     entry, not from heartbeats, so the last publish could wait forever. This class resends unacknowledged entries.
+ *   <li>Ratis keeps reading the log for an unresponsive follower. If a new replica at the same address rejects the
+ *     requests, Ratis loads the whole log into memory repeatedly. This class sends only heartbeats until the follower
+ *     replies.
+ * </ul>
  */
 final class LastingAppender extends GrpcLogAppender {
 
@@ -36,29 +35,34 @@ final class LastingAppender extends GrpcLogAppender {
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** A follower that has answered within this time is there. */
+    /** A follower that has replied within this time counts as responsive. */
     private static final long ANSWERING_MILLIS = 500;
 
-    /** Several heartbeats; one that has not answered for longer may be gone. */
+    /** A follower that has not replied for this long, which is several heartbeats, is sent only heartbeats. */
     private static final long SILENT_MILLIS = 2_000;
 
     private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** After so many failures in a row, the appender is in a state that it does not leave by itself, and is replaced. */
+    /** After this many failures, the appender is assumed to be stuck and is replaced. */
     private static final int FAILURES_MAX = 100;
 
-    /** For how long answers may be missing that nobody waits for any more; those that are just being dealt with do not. */
+    /**
+     * How long entries may be unacknowledged, with no request pending, before they are resent. The delay allows for
+     * replies that are still being processed.
+     */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final PieceByPiece pieces;
 
-    /** The first entry that was ever sent. Confined to the appender's thread, as is what follows. */
+    /**
+     * The lowest index that this appender has sent. This field and those below are confined to the appender's thread.
+     */
     private long firstSent = Long.MAX_VALUE;
 
-    /** Since when there are entries whose answers nobody waits for; 0 where there are none. */
+    /** The time since which sent entries have been unacknowledged with no request pending, or 0. */
     private long lostNanos;
 
-    /** When the follower was last told the configuration; 0 for never. Confined to the appender's thread. */
+    /** The time at which the Raft configuration was last sent to the follower, or 0 if never. */
     private long configurationNanos;
 
     LastingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -84,16 +88,16 @@ final class LastingAppender extends GrpcLogAppender {
     /**
      * {@inheritDoc}
      *
-     * <p>It is sent again and again while the follower takes over a checkpoint, and each time the follower has no
-     * configuration for a moment, before it takes that of the request. Where it stands for election in that moment, it
-     * takes itself for removed, and ends. So it is not told each time.
+     * <p>Omits the Raft configuration from most repeats of this request, which is resent while the follower fetches a
+     * snapshot. Each time the follower receives a configuration, it briefly has none. If it starts an election at that
+     * moment, it concludes that it was removed and shuts down.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
         long now = System.nanoTime();
         boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
-        // A new one finds out by it who the leader is.
+        // A new follower always needs the configuration to identify the leader.
         if (isKnown && !getLeaderState().isFollowerBootstrapping(getFollower())) {
             return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
         }
@@ -120,7 +124,9 @@ final class LastingAppender extends GrpcLogAppender {
         }
     }
 
-    /** {@inheritDoc} One that says nothing is not asked for more often because there is something to send. */
+    /**
+     * {@inheritDoc} An unresponsive follower is contacted only at the heartbeat interval, even if entries are waiting.
+     */
     @Override
     public long getWaitTimeMs() {
         return isSilent() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
@@ -137,8 +143,8 @@ final class LastingAppender extends GrpcLogAppender {
     /**
      * {@inheritDoc}
      *
-     * <p>The engine wakes each appender for each entry and also for each of its answers and commits: ten times for two
-     * followers, of which eight find nothing to send.
+     * <p>Skips needless wake-ups. Ratis wakes every appender for each entry, reply and commit. With two followers that
+     * makes ten wake-ups per entry, and eight of them find nothing to send.
      */
     @Override
     public void notifyLogAppender() {
@@ -153,7 +159,7 @@ final class LastingAppender extends GrpcLogAppender {
                     || super.shouldSendAppendEntries()
                     || getLeaderState().isFollowerBootstrapping(getFollower());
         } catch (IllegalStateException e) {
-            // The log has been closed: that is for the appender to find out, and not for who has something to tell it.
+            // The log is closed. Wake the appender so that it, and not the notifying thread, handles the failure.
             return true;
         }
     }
@@ -164,7 +170,7 @@ final class LastingAppender extends GrpcLogAppender {
         return pieces.isUnderWay() || super.shouldSendAppendEntries();
     }
 
-    /** What the follower has already, it leaves as it is. */
+    /** Rewinds the follower's next index if replies were lost. The follower ignores entries that it already has. */
     private void sendAgainWhatIsLost() {
         long unsure = Math.max(getFollower().getMatchIndex() + 1, firstSent);
         long unknown = Math.max(unsure, getRaftLog().getStartIndex());
@@ -181,10 +187,10 @@ final class LastingAppender extends GrpcLogAppender {
         }
     }
 
-    /** Tells the follower what is committed, unless it does not answer: then it is told when it does. */
+    /** Sends the commit index to the follower now. An unresponsive follower gets the index after it replies again. */
     private void tellAtOnce() {
         boolean isThere = answeredMillisAgo() < ANSWERING_MILLIS;
-        // What is sent anyway tells it as well; a heartbeat beside it would not.
+        // An append carries the commit index anyway, and a concurrent heartbeat would not advance it.
         if (isThere && !hasPendingDataRequests() && !hasAppendEntries()) {
             triggerHeartbeat();
         }

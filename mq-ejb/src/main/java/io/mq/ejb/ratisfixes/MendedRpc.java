@@ -11,7 +11,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** The engine's gRPC, but for {@linkplain GuardedServer what it takes} and {@linkplain LastingAppender what sends a log}. */
+/**
+ * Ratis's gRPC transport, with {@link GuardedServer} for incoming requests and {@link LastingAppender} for replication.
+ */
 public final class MendedRpc implements RpcType {
 
     @Override

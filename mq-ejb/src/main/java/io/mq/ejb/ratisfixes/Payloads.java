@@ -11,35 +11,42 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The two forms of an entry with many messages. Between nodes it is whole. In a replica's log, its payload may be apart: Ratis then
- * hands that to the state machine to keep, and writes only ballast to its own files (docs/decisions/0031).
+ * Converts between the two forms of a Raft log entry with many messages. On the network, the entry contains its
+ * payload. In a replica's log, the payload may be stored separately by the state machine, and the Ratis segment file
+ * then holds only padding, called ballast (docs/decisions/0031).
  */
 public final class Payloads {
 
-    /** Below this size, a second force costs more than the engine's way to write. */
+    /**
+     * The smallest payload that is stored separately. Below this size, the extra fsync costs more than a write through
+     * Ratis.
+     */
     public static final int BYTES_MIN = 64 << 10;
 
-    /** With its ballast, an entry of this size is within the engine's limits under any setting. */
+    /**
+     * The largest payload that is stored separately. With its padding, such an entry fits Ratis's limits under any
+     * configuration.
+     */
     public static final int BYTES_MAX = 3 << 20;
 
     /**
-     * The engine forgets whole files only, and payloads are kept as long as their entries. So an entry takes this share of its size
-     * in those files: without it, one of them would keep gigabytes.
+     * The ratio of a payload's size to its padding. Ratis purges only whole segments, and a payload is kept as long as
+     * its entry. Without padding, one segment could keep gigabytes of payloads on disk.
      */
     private static final int BALLAST_DIVISOR = 32;
 
     private static final ByteString BALLAST = newBallast();
 
-    /** A state machine that can keep payloads. */
+    /** A state machine that can store payloads separately. */
     public interface Keeper {
 
-        /** Whether it does so with the entries that come next. */
+        /** Returns whether the payloads of new entries are stored separately. */
         boolean isKeepingPayloads();
     }
 
     private Payloads() {}
 
-    /** Not zeros: where those are in the engine's files, nothing was written. */
+    /** Creates non-zero padding, because recovery treats zeros in a segment file as unwritten space. */
     private static ByteString newBallast() {
         byte[] bytes = new byte[BYTES_MAX / BALLAST_DIVISOR];
         Arrays.fill(bytes, (byte) '-');
@@ -50,7 +57,7 @@ public final class Payloads {
         return payload.size() >= BYTES_MIN && payload.size() <= BYTES_MAX;
     }
 
-    /** What the engine's files have in the place of a payload. */
+    /** Returns the padding that replaces a payload in the Ratis segment file. */
     public static ByteString ballast(ByteString payload) {
         return BALLAST.substring(0, payload.size() / BALLAST_DIVISOR);
     }
@@ -59,12 +66,14 @@ public final class Payloads {
         return logged.getStateMachineLogEntry().hasStateMachineEntry();
     }
 
-    /** Of an entry whose payload is apart; empty where the engine has read the entry from its files. */
+    /**
+     * Returns the payload attached to an entry. The result is empty if Ratis has read the entry from a segment file.
+     */
     public static ByteString of(LogEntryProto logged) {
         return logged.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
     }
 
-    /** What a leader has sent, as the log of a replica takes it that keeps payloads. */
+    /** Converts a request from the leader to the stored form, in which payloads are separate from their entries. */
     static AppendEntriesRequestProto apart(AppendEntriesRequestProto sent) {
         return withEach(
                 sent,
@@ -72,7 +81,7 @@ public final class Payloads {
                 Payloads::setApart);
     }
 
-    /** What the engine has read from a leader's log, as followers are sent it. */
+    /** Converts a request built from the leader's log to the network form, in which entries contain their payloads. */
     static AppendEntriesRequestProto whole(AppendEntriesRequestProto logged) {
         return withEach(logged, Payloads::isApart, Payloads::makeWhole);
     }
@@ -87,7 +96,9 @@ public final class Payloads {
         content.setLogData(content.getStateMachineEntry().getStateMachineData()).clearStateMachineEntry();
     }
 
-    /** Most requests have no such entry, and are not copied. */
+    /**
+     * Applies a change to the matching entries of a request. Most requests have no matching entry and are not copied.
+     */
     private static AppendEntriesRequestProto withEach(
             AppendEntriesRequestProto request,
             Predicate<LogEntryProto> which,
