@@ -9,28 +9,30 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What comparing a replica's {@linkplain io.mq.core.state.AppliedChecksum checksums} with those of the others shows.
+ * The result of comparing this replica's {@linkplain io.mq.core.state.AppliedChecksum checksums} with those of the
+ * other replicas.
  *
- * @param index for a difference, the lowest at which one was seen; for an agreement, the highest that all of it covers
- * @param differing the nodes whose replicas differ from this one
+ * @param index for a mismatch, the lowest log index at which it was seen; for a match, the highest index that all
+ *     agreeing replicas have confirmed
+ * @param differing the nodes whose replicas differ from this replica
  */
 record ChecksumVerdict(Kind kind, long index, Set<String> differing) {
 
     enum Kind {
-        /** No difference, and too few could be compared. */
+        /** No mismatch was found, but too few replicas could be compared. */
         UNKNOWN,
-        /** This replica is one of a majority that agrees. */
+        /** This replica is part of a majority with matching checksums. */
         CONFIRMED,
-        /** A majority agrees, and differs from this replica. */
+        /** A majority of the replicas match each other but not this replica. */
         DIVERGED,
-        /** There is a difference, and no majority on either side. */
+        /** Replicas differ, and neither side has a majority. */
         DISPUTED
     }
 
     /**
-     * @param own checksums by index
-     * @param others the same of those other replicas that have answered, by node
-     * @param replicas how many the shard has, this one included
+     * @param own this replica's checksums by log index
+     * @param others the checksums of the other replicas that responded, by node id
+     * @param replicas the number of replicas of the shard, including this replica
      */
     static ChecksumVerdict of(
             NavigableMap<Long, Long> own, Map<String, NavigableMap<Long, Long>> others, int replicas) {
@@ -38,7 +40,7 @@ record ChecksumVerdict(Kind kind, long index, Set<String> differing) {
         others.forEach(
                 (node, samples) -> firstDifference(own, samples).ifPresent(index -> differences.put(node, index)));
         Set<String> differing = differences.keySet();
-        // An agreement counts only from where the difference was seen: before, it may hold for both sides.
+        // Ignore matches before the first mismatch, because they may hold for both sides.
         long from = differences.values().stream().min(Long::compare).orElse(0L);
         List<Long> agreements = agreements(
                 own.tailMap(from, true),
@@ -60,7 +62,7 @@ record ChecksumVerdict(Kind kind, long index, Set<String> differing) {
         return new ChecksumVerdict(isOutvoted ? Kind.DIVERGED : Kind.DISPUTED, from, differing);
     }
 
-    /** The highest common index with each of those that show no difference. */
+    /** Returns the highest common log index for each of the other replicas that has no mismatch. */
     private static List<Long> agreements(NavigableMap<Long, Long> one, Collection<NavigableMap<Long, Long>> others) {
         return others.stream()
                 .filter(other -> firstDifference(one, other).isEmpty())

@@ -19,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Compares this node's replica of a shard with the others after each of its checkpoints. Each replica judges only itself,
- * and remembers a divergence across restarts until a majority agrees with it again, as after a snapshot.
+ * Compares this node's replica of a shard with the other replicas after each checkpoint. Each replica decides only
+ * about itself. A divergence is remembered across restarts until a majority matches this replica again, for example
+ * after a snapshot.
  *
- * <p>Confined to one thread, which it never keeps waiting for another node; any thread may read the results.
+ * <p>Confined to one thread, and never blocks on another node. Any thread may read the results.
  */
 final class ChecksumWatch {
 
@@ -30,7 +31,10 @@ final class ChecksumWatch {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The replica that would decide a dispute may only be an entry behind, so it is asked again at the next steps. */
+    /**
+     * How often an undecided mismatch is rechecked before it is reported. The replica that would break the tie may be
+     * just one entry behind.
+     */
     private static final int DISPUTE_RETRIES = 12;
 
     private static final String DIVERGED =
@@ -44,7 +48,7 @@ final class ChecksumWatch {
     private final Supplier<Peers> peers;
     private final Watermark divergence;
 
-    /** By node; empty while no comparison is under way. */
+    /** The checksum responses by node id. Empty while no comparison is in progress. */
     private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
 
     private NavigableMap<Long, Long> own = new TreeMap<>();
@@ -52,7 +56,7 @@ final class ChecksumWatch {
     private int retries;
     private Set<String> reported = Set.of();
 
-    /** 0 unless this replica has diverged. */
+    /** The log index at which this replica diverged, or 0 if it has not diverged. */
     private volatile long divergedIndex;
 
     private volatile long disputedIndex;
@@ -66,7 +70,7 @@ final class ChecksumWatch {
         this.divergence = divergence;
     }
 
-    /** Begins with what was found before the last restart. */
+    /** Creates the checker, and loads any divergence recorded before the last restart. */
     static ChecksumWatch open(String shard, ShardData data, Supplier<Peers> peers, Watermark divergence) {
         ChecksumWatch watch = new ChecksumWatch(shard, data, peers, divergence);
         try {
@@ -77,7 +81,7 @@ final class ChecksumWatch {
         return watch;
     }
 
-    /** The answer to {@link NodeRequest.AskChecksums}. */
+    /** Encodes the response to {@link NodeRequest.AskChecksums}. */
     static byte[] encode(NavigableMap<Long, Long> samples) {
         ByteBuffer bytes = ByteBuffer.allocate(samples.size() * 2 * Long.BYTES);
         samples.forEach((index, checksum) -> bytes.putLong(index).putLong(checksum));
@@ -92,7 +96,7 @@ final class ChecksumWatch {
         return samples;
     }
 
-    /** @param members the nodes of this cluster that are there */
+    /** @param members the reachable nodes of this cluster */
     void step(NodeInfo self, List<NodeInfo> members, Set<String> replicas) throws IOException {
         if (replicas.size() == 1) {
             dispute = Optional.empty();
@@ -104,7 +108,7 @@ final class ChecksumWatch {
                     .filter(node ->
                             replicas.contains(node.peerId()) && !node.peerId().equals(self.peerId()))
                     .toList());
-            // After a start, the others may not be in view yet.
+            // Try again later if no request was sent. Just after startup, the other nodes may not be in the view yet.
             comparedCheckpoint = answers.isEmpty() ? comparedCheckpoint : checkpoint;
         }
         if (!answers.isEmpty() && answers.values().stream().allMatch(CompletableFuture::isDone)) {
@@ -121,7 +125,7 @@ final class ChecksumWatch {
 
     private void ask(List<NodeInfo> others) {
         own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
-        // There are no samples below the feature level at which all nodes know the request.
+        // Samples exist only from the feature level at which all nodes support this request.
         if (!own.isEmpty()) {
             byte[] request = new NodeRequest.AskChecksums(shard).encoded();
             others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));
@@ -178,25 +182,28 @@ final class ChecksumWatch {
         }
     }
 
-    // --- any thread ---
+    // --- called from any thread ---
 
-    /** Why this replica must not lead; empty if it may. */
+    /** Returns the problem description if this replica has diverged and therefore must not lead. */
     Optional<String> whyDiverged() {
         long index = divergedIndex;
         return index == 0 ? Optional.empty() : Optional.of(DIVERGED.formatted(shard, index));
     }
 
-    /** A difference that no majority decides. Both sides go on, since barring both would stop the shard. */
+    /**
+     * Describes a mismatch in which neither side has a majority. Both sides keep running, because excluding both would
+     * stop the shard.
+     */
     Optional<String> dispute() {
         return dispute;
     }
 
-    /** Where this replica differs from another and no majority agrees with it; 0 if it does not. */
+    /** Returns the log index at which this replica has diverged or has an undecided mismatch, or 0 if there is none. */
     long mismatchIndex() {
         return dispute.isPresent() ? disputedIndex : divergedIndex;
     }
 
-    /** Up to where a majority was last seen to agree with this replica. */
+    /** Returns the highest log index at which a majority is known to match this replica. */
     long confirmedIndex() {
         return confirmedIndex;
     }

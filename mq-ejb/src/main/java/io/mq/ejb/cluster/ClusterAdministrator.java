@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Does for operators what they ask of the cluster, by asking the nodes that it concerns. Before it changes something, it
- * looks at the cluster as it is at the moment; what changes a shard's replicas is agreed upon by these.
+ * Runs an operator's cluster commands by sending requests to the affected nodes. Each command first checks the current
+ * state of the cluster. Changes to a shard's replicas are committed through Raft.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ClusterAdministrator implements ClusterOperations, Closeable {
 
@@ -40,7 +40,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** How long replicas may take to agree upon a change. */
+    /** How long to wait for a change to be committed through Raft. */
     private static final Duration AGREEMENT = Duration.ofSeconds(12);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
@@ -49,7 +49,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
 
     private record Connection(Peers peers, Supplier<NodeInfo> self) {}
 
-    /** Null until this node is connected to the others. */
+    /** Null until this node has connected to the other nodes. */
     private volatile Connection connection;
 
     ClusterAdministrator() {
@@ -65,7 +65,10 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         return submit(() -> look().description());
     }
 
-    /** By the nodes' names. Waits for them; one of an older version refuses, and is left out. */
+    /**
+     * Collects the other nodes' reports by node id, and blocks for the responses. Nodes of an older version reject the
+     * request and are omitted.
+     */
     Map<String, NodeReport> reportsOfOthers() {
         Connection current = connection;
         if (current == null) {
@@ -148,7 +151,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                             && !next.members().contains(nodeId),
                     "node '%s' was taken out, but not all have heard of it yet".formatted(nodeId));
             for (String replica : new TreeSet<>(replicas.values())) {
-                // Where it does not hear of it, it will ask.
+                // Best effort. A node that misses this notification detects its removal by polling.
                 var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), PATIENCE);
             }
             return after.description();
@@ -289,13 +292,13 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                         "nobody leads shard %s at the moment; try again when somebody does".formatted(shard)));
     }
 
-    /** Whether such a node leads, and is done with what earlier leaders have left. */
+    /** Returns whether the shard's leader matches the predicate and has applied all entries of earlier terms. */
     private static boolean isLed(ClusterPicture picture, String shard, Predicate<NodeInfo> leader) {
         return picture.shard(shard).filter(ShardStatus::isLeading).isPresent()
                 && picture.leader(shard).filter(leader).isPresent();
     }
 
-    /** Looks again and again until it is so. */
+    /** Polls the cluster until the condition holds. Throws with the given message after a timeout. */
     private ClusterPicture awaitThat(Predicate<ClusterPicture> condition, String otherwise) {
         long end = System.nanoTime() + AGREEMENT.toNanos();
         while (true) {

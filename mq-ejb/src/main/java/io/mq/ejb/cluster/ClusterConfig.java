@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node is told of its cluster.
+ * The cluster settings of a node.
  *
- * @param nodeId empty where the node is to have one that is made up
- * @param address where the other nodes reach this one; the port behind it is the replicas'
- * @param seeds nodes that know the cluster; this one where there are no others
- * @param size how many nodes form a cluster where there is none yet
- * @param shards how many the cluster has
- * @param replicationFactor how many replicas of each are to vote
- * @param stack of JGroups; empty for the one that comes with mq
- * @param snapshotBytesPerSecond how fast this node may take over what others have
- * @param grpc where clients and the other nodes reach its gRPC server
- * @param http where they reach its REST API
- * @param certificates empty where the nodes speak to each other without TLS
+ * @param nodeId the node's name; empty to use a generated id
+ * @param address the JGroups address at which other nodes reach this node; Raft uses the next port
+ * @param seeds the nodes to contact for discovery; only this node if none are configured
+ * @param size the number of nodes required to form a new cluster
+ * @param shards the number of shards in the cluster
+ * @param replicationFactor the desired number of voters per shard
+ * @param stack the JGroups protocol stack file; empty for the built-in stack
+ * @param snapshotBytesPerSecond the rate limit for fetching snapshots
+ * @param grpc the address at which clients and other nodes reach this node's gRPC server
+ * @param http the address at which clients and other nodes reach this node's REST API
+ * @param certificates empty if nodes communicate without TLS
  */
 public record ClusterConfig(
         String nodeId,
@@ -46,9 +46,9 @@ public record ClusterConfig(
         Optional<LiveCertificates> certificates) {
 
     /**
-     * Empty where the node is to belong to no cluster.
+     * Reads the cluster settings. Returns empty for a single node.
      *
-     * @throws StartupException where the other nodes could not reach what clients reach, or TLS is not set up rightly
+     * @throws StartupException if other nodes could not reach the client addresses, or TLS is misconfigured
      */
     public static Optional<ClusterConfig> from(Configuration configuration) {
         return configuration.get(ClusterSettings.ADDR).map(address -> from(configuration, address));
@@ -114,7 +114,7 @@ public record ClusterConfig(
             return new HostAndPort(address.host(), given.port());
         }
         if (!configuration.isGiven(setting) && address.isLoopback()) {
-            // By default it listens on both addresses of the loopback interface, or has only one.
+            // By default the server listens on every loopback address, so the cluster's host works too.
             return new HostAndPort(address.host(), given.port());
         }
         if (given.isLoopback() && !address.isLoopback()) {
@@ -143,7 +143,7 @@ public record ClusterConfig(
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /** Where the node's replicas listen. */
+    /** Returns the address of this node's Raft server. */
     HostAndPort raft() {
         return new HostAndPort(address.host(), address.port() + 1);
     }

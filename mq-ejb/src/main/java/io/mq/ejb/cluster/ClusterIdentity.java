@@ -15,29 +15,33 @@ import java.util.Properties;
 import java.util.UUID;
 
 /**
- * Who a node is in its cluster, kept in its data directory: a node that has lost the one has lost the other.
+ * A node's identity in its cluster. It is stored in the data directory, so a node that loses its data also loses its
+ * identity.
  *
- * @param peerId what its replicas are called; made anew with each data directory
- * @param standing how far it has come
- * @param shards how many the cluster has
+ * @param peerId the Raft peer id of the node's replicas, generated anew for each data directory
+ * @param standing the node's membership state
+ * @param shards the number of shards in the cluster
  */
 public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standing standing, int shards) {
 
-    /** What a node is to its cluster; it only ever goes forward. */
+    /** A node's membership state. A node never returns to an earlier state. */
     public enum Standing {
-        /** It begins the cluster, and may have begun already. */
+        /** The node is creating the cluster, and may already have created some Raft groups. */
         FORMING,
-        /** It waits to be made a member. */
+        /** The node is waiting to be added to the shards. */
         JOINING,
-        /** Its replica votes. One that has lost its log since must not vote again under the same name. */
+        /**
+         * The node has been added to all shards. If it then loses its Raft log, it must not vote again under the same
+         * peer id.
+         */
         MEMBER,
-        /** It was taken out. */
+        /** The node was removed from the cluster. */
         REMOVED
     }
 
     private static final String FILE = "cluster.properties";
 
-    /** @throws StartupException where a data directory belongs to a node of a cluster */
+    /** @throws StartupException if the data directory belongs to a cluster node */
     public static void requireNone(Disk disk, Path directory) {
         load(disk, directory).ifPresent(found -> {
             throw new StartupException(
@@ -48,10 +52,10 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
     }
 
     /**
-     * Who the data directory says this node is; empty where it belongs to no cluster yet.
+     * Loads the identity from the data directory. Returns empty if the node has not joined a cluster yet.
      *
-     * @param config which name the node is given, and how many shards its cluster
-     * @throws StartupException where it is another node's directory, or of a cluster with another number of shards
+     * @param config the configured node id and shard count, which must match the stored values
+     * @throws StartupException if the directory belongs to another node, or has a different shard count
      */
     static Optional<ClusterIdentity> load(DataDirectory directory, ClusterConfig config) {
         Optional<ClusterIdentity> stored = load(directory.disk(), directory.root());
@@ -113,12 +117,12 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         directory.disk().replace(directory.root().resolve(FILE), content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What the replicas of a node with a new data directory are called. */
+    /** Generates the Raft peer id for a new data directory: the node id plus a random suffix. */
     static String newPeerId(String nodeId) {
         return nodeId + "." + UUID.randomUUID().toString().substring(0, 8);
     }
 
-    /** The node that a replica belongs to. */
+    /** Returns the node id contained in a Raft peer id. */
     static String nodeOf(String peerId) {
         return peerId.substring(0, peerId.lastIndexOf('.'));
     }

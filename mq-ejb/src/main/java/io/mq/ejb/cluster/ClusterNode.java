@@ -49,9 +49,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A node's seat in its cluster: puts together what the node needs for that, takes what comes from the broker, the log's
- * engine and other nodes, and has {@link ClusterUpkeep} decide on one thread. What waits for the disk or for other nodes
- * for long has another.
+ * Connects the broker to its cluster. Creates the cluster components, and receives events from the broker, Ratis and
+ * other nodes. {@link ClusterUpkeep} makes all decisions on a single maintenance thread. Work that can block for long
+ * on the disk or on other nodes runs on separate threads.
  */
 public final class ClusterNode implements ClusterSeat, Closeable {
 
@@ -60,7 +60,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     private static final long TICK_MILLIS = 250;
     private static final long STOP_SECONDS = 5;
 
-    /** More than the executors that stop one after the other are given. */
+    /** Exceeds the combined stop timeouts of the executors, which are stopped one after another. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterConfig config;
@@ -78,25 +78,28 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     private NodeInfo first;
     private RatisNode ratis;
 
-    /** Set before the node is connected to the others; empty before that. */
+    /** The components of each shard. Initially empty, and set before this node connects to other nodes. */
     private volatile List<ShardSeat> seats = List.of();
 
     private volatile BrokerStatus status;
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
-    /** Null until the node is connected to the others, as is what needs them. */
+    /**
+     * Null until this node has connected to the other nodes. The three fields below are set at the same stage of
+     * startup.
+     */
     private volatile Peers peers;
 
     private volatile ClusterUpkeep upkeep;
     private volatile NodeAnswers answers;
     private volatile ForeignProposals proposals;
 
-    /** Why the others do not want this node; empty where they do. */
+    /** The reason why this node was rejected from the cluster, or an empty string. */
     private volatile String refusal = "";
 
     private volatile boolean isClosed;
 
-    /** @param connector finds the other nodes */
+    /** @param connector discovers and connects to the other nodes */
     public ClusterNode(ClusterConfig config, Peers.Connector connector) {
         this.config = config;
         this.connector = connector;
@@ -104,7 +107,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                 Stream.generate(KnownLeadership::new).limit(config.shards()).toList();
     }
 
-    // --- before the broker is there ---
+    // --- called before the shards are open ---
 
     @Override
     public String nodeId() {
@@ -164,7 +167,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                 config.certificates()));
     }
 
-    // --- when the broker is there ---
+    // --- called once the shards are open ---
 
     @Override
     public void opened(List<ShardData> shards) throws IOException {
@@ -176,7 +179,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                 config.replicationFactor(),
                 new Self());
         proposals = new ForeignProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
-        // First, since a second node of this one's name must not vote.
+        // Connect before starting Ratis, because a node with a duplicate node id must not vote.
         Peers connected = connect();
         peers = connected;
         try {
@@ -239,7 +242,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    // --- the ticking thread ---
+    // --- the maintenance thread ---
 
     private void tick() {
         if (isClosed) {
@@ -253,7 +256,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    /** Whether it can take messages, and give out all that it has. */
+    /** Returns whether this node can accept publishes and read all of its stored messages. */
     private boolean isWell() {
         BrokerStatus current = status;
         return current == null
@@ -262,7 +265,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                         && current.encryption().isReadable());
     }
 
-    /** Leaves the cluster to another node of the same name. */
+    /** Leaves the cluster because another node has the same node id. */
     private void leave() {
         try {
             peers.close();
@@ -288,7 +291,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    // --- threads that answer other nodes ---
+    // --- threads that handle requests from other nodes ---
 
     private final class Handler implements Peers.Handler {
 
@@ -362,7 +365,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    /** The state of each shard that this node keeps a replica of. */
+    /** Returns the status of each shard that has a replica on this node. */
     private Map<String, ShardStatus> shardStates() {
         Map<String, ShardStatus> states = new TreeMap<>();
         for (ShardSeat seat : seats) {
@@ -377,7 +380,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         return states;
     }
 
-    // --- any thread ---
+    // --- called from any thread ---
 
     @Override
     public Leadership leadership(int shard) {
@@ -405,7 +408,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         if (current == null) {
             return false;
         }
-        // Also whoever is about to join: it would be refused.
+        // Also check nodes that are still joining, because they would otherwise be rejected later.
         if (!current.present().stream().allMatch(predicate)) {
             return false;
         }
@@ -449,7 +452,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    /** Leaves the others. To be called when the broker is closed. */
+    /** Disconnects from the cluster. Call this after the broker is closed. */
     @Override
     public void close() throws IOException {
         isClosed = true;

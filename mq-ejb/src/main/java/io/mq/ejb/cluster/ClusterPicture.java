@@ -19,17 +19,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The cluster, put together from what its nodes say. Where they say different things about a shard, the node counts that
- * knows the latest term; if several do, the one among them that leads the shard.
+ * The state of the cluster, assembled from the nodes' responses. If nodes disagree about a shard, the response with the
+ * highest term wins. Within a term, the leader's response wins.
  *
- * @param present the nodes that are there; the first of those that keep replicas is the coordinator
- * @param states of those that have answered
+ * @param present the reachable nodes; the first that holds a replica is the cluster coordinator
+ * @param states the state of each node that responded
  */
 record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeState> states) {
 
     private static final String NO_ANSWER = "the node does not answer";
 
-    /** The names of all shards of which a node keeps a replica, in the order of their numbers. */
+    /** Returns the names of all shards that any node reported, in numeric order. */
     List<String> shards() {
         return states.values().stream()
                 .flatMap(state -> state.shards().keySet().stream())
@@ -44,7 +44,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
                 .max(Comparator.comparingLong(ShardStatus::term).thenComparing(ShardStatus::isLeading));
     }
 
-    /** The node that leads a shard, where it is known and there. */
+    /** Returns the node that leads a shard, if it is known and reachable. */
     Optional<NodeInfo> leader(String shard) {
         return shard(shard).flatMap(ShardStatus::leader).flatMap(this::presentPeer);
     }
@@ -57,7 +57,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
         return present.stream().filter(node -> node.peerId().equals(peerId)).findFirst();
     }
 
-    /** The nodes that keep replicas. */
+    /** Returns the ids of the nodes that hold replicas. */
     Set<String> members() {
         return shards().stream()
                 .flatMap(shard -> replicas(shard).stream())
@@ -69,7 +69,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
         return shard(shard).map(ShardStatus::replicas).orElse(Set.of());
     }
 
-    /** A node's replica of a shard, whether it votes or not. */
+    /** Returns the peer id of a node's replica of a shard, whether it is a voter or an observer. */
     Optional<String> replicaOf(String shard, String nodeId) {
         return ofNode(replicas(shard), nodeId);
     }
@@ -78,7 +78,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
         return shard(shard).map(ShardStatus::voters).orElse(Set.of());
     }
 
-    /** A node's voting replica of a shard. */
+    /** Returns the peer id of a node's replica of a shard if that replica is a voter. */
     Optional<String> voterOf(String shard, String nodeId) {
         return ofNode(voters(shard), nodeId);
     }
@@ -89,7 +89,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
                 .findFirst();
     }
 
-    /** Whether a majority of so many voters would answer if one of the present ones were gone. */
+    /** Returns whether the responding voters other than {@code peerId} form a majority of {@code votersThen}. */
     boolean canAgreeWithout(String shard, String peerId, int votersThen) {
         long answering = states.keySet().stream()
                 .filter(node -> !node.peerId().equals(peerId) && voters(shard).contains(node.peerId()))
@@ -157,7 +157,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
                         problems(info, state));
     }
 
-    /** A node of another version does not know by itself that it is too old. */
+    /** Returns a node's problems, and adds one if its version is too old. An old node cannot detect that itself. */
     private List<String> problems(NodeInfo info, NodeState state) {
         if (info.knownLevel() >= self.reachedLevel()) {
             return state.problems();
@@ -167,7 +167,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
         return problems;
     }
 
-    /** A member that is not there, or does not know a feature level. */
+    /** Returns a member that is unreachable or does not support the feature level, if there is one. */
     Optional<String> memberWithout(int featureLevel) {
         return members().stream()
                 .filter(nodeId -> presentNode(nodeId)

@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node does about its cluster several times a second, and whenever something has changed: it comes to belong to
- * one, becomes a member, takes part in its shards, and says who should lead them while it is the coordinator.
+ * A node's cluster maintenance task, which runs several times a second and after each change. It forms or joins a
+ * cluster and maintains the node's replicas. On the cluster coordinator, it also proposes leaders and voters.
  *
- * <p>Confined to one thread, but for what it says of itself.
+ * <p>Confined to one thread, except for the status methods.
  */
 final class ClusterUpkeep {
 
@@ -51,15 +51,15 @@ final class ClusterUpkeep {
     private final VoterKeeper voters;
     private final RemovalWatch removal;
 
-    /** Nodes that were there at the last look. */
+    /** The peer ids of the other nodes that were reachable in the previous step. */
     private Set<String> seen = Set.of();
 
-    /** Of those, the ones that the engine has asked something since. */
+    /** The reachable peers to which a Ratis connection has already been opened. */
     private final Set<String> connected = new HashSet<>();
 
     private volatile NodeInfo self;
 
-    /** Empty while the node belongs to no cluster. */
+    /** Empty until the node forms or joins a cluster. */
     private volatile Optional<ClusterIdentity> identity;
 
     private volatile String problem = "";
@@ -90,9 +90,9 @@ final class ClusterUpkeep {
         this.removal = new RemovalWatch(peers, nanoClock);
     }
 
-    /** @param isWell whether this node may lead, as far as its disk goes */
+    /** @param isWell whether this node's storage is healthy enough for it to lead */
     void step(boolean isWell) throws IOException {
-        // Whoever takes over what others have of one shard is to lead none before it has.
+        // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
         boolean isBehind = shards.stream().anyMatch(ShardUpkeep::isBehind);
         noteFitness(isWell && !isBehind && shards.stream().allMatch(ShardUpkeep::isFit));
         noteLevel();
@@ -129,7 +129,7 @@ final class ClusterUpkeep {
         }
     }
 
-    /** A step has failed, and will be taken again. */
+    /** Logs and reports a failed step. The next step retries. */
     void failed(Exception e) {
         String text = "something of the cluster failed and is tried again: %s"
                 .formatted(e.getMessage() == null ? e : e.getMessage());
@@ -154,7 +154,7 @@ final class ClusterUpkeep {
         }
     }
 
-    /** Durable before anything that rests on it. */
+    /** Changes the identity. It is made durable before anything can depend on it. */
     private void become(ClusterIdentity next) throws IOException {
         next.save(directory);
         identity = Optional.of(next);
@@ -175,7 +175,7 @@ final class ClusterUpkeep {
             }
         }
         if (self.cluster().isEmpty()) {
-            // Not before: others join a cluster that there is.
+            // Announce the cluster only after its Raft groups exist, because other nodes then try to join.
             announce(self.withCluster(current.cluster()));
         }
         List<NodeInfo> members =
@@ -199,7 +199,7 @@ final class ClusterUpkeep {
             become(current.with(Standing.MEMBER));
         }
         welcome(members);
-        // One that was removed may be there still, and would do nothing as the coordinator.
+        // Exclude removed nodes. Such a node may still be in the view, but would not act as cluster coordinator.
         List<NodeInfo> counted = members.stream()
                 .filter(node -> open.values().stream()
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
@@ -209,7 +209,7 @@ final class ClusterUpkeep {
         voters.step(self.nodeId(), counted, open);
     }
 
-    /** The shards of which this node should have a replica, or sees that it has one, and that say nothing of a leader. */
+    /** Returns the shards that this node has joined but in which it knows no leader or finds no local replica. */
     private Set<String> unheard(Map<String, ShardStatus> open, boolean isMember) {
         return shards.stream()
                 .map(ShardUpkeep::shard)
@@ -230,14 +230,14 @@ final class ClusterUpkeep {
         return open.size() == shards.size() && open.values().stream().allMatch(condition);
     }
 
-    /** Connects the engine to nodes that are there again. */
+    /** Makes Ratis reconnect to nodes that have become reachable again. */
     private void welcome(List<NodeInfo> members) {
         Set<String> there = othersOf(members);
         there.stream().filter(peer -> !seen.contains(peer)).forEach(links::reconnect);
         seen = there;
     }
 
-    /** Connects the engine to nodes whose votes it may need. */
+    /** Opens Ratis connections to the nodes whose votes this node may need. */
     private void connect(List<NodeInfo> counted) throws IOException {
         Set<String> there = othersOf(counted);
         connected.retainAll(there);
@@ -254,14 +254,14 @@ final class ClusterUpkeep {
         return others;
     }
 
-    // --- told by other nodes, and passed on to the same thread ---
+    // --- requests from other nodes, run on the maintenance thread ---
 
     void setDraining(boolean isDraining) {
         LOG.log(Level.INFO, isDraining ? "This node is to lead nothing" : "This node may lead again");
         announce(self.withDraining(isDraining));
     }
 
-    /** Its replicas were taken out. */
+    /** Records that this node was removed from the cluster, and stops Ratis. */
     void leave() throws IOException {
         if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
             become(identity.get().with(Standing.REMOVED));
@@ -272,7 +272,7 @@ final class ClusterUpkeep {
         }
     }
 
-    // --- any thread ---
+    // --- called from any thread ---
 
     NodeInfo self() {
         return self;
@@ -282,7 +282,7 @@ final class ClusterUpkeep {
         return identity.filter(known -> known.standing() == Standing.MEMBER).isPresent();
     }
 
-    /** What keeps the node from taking part, in sentences, none twice. */
+    /** Returns distinct descriptions of the problems that keep this node from participating in the cluster. */
     List<String> problems() {
         if (problem.equals(WAS_REMOVED)) {
             return List.of(problem);

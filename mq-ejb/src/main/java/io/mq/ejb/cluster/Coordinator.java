@@ -17,11 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Says who should lead, while this node is the first of those that are there and a majority is: another one where the
- * leader is gone, is about to go, or has a full disk. What it says makes nobody a leader: the replicas vote, and two
- * coordinators on the sides of a cut do no harm.
+ * The cluster coordinator's leader placement. Nominates a new leader for a shard whose leader is unreachable, draining
+ * or unhealthy. Acts only while this node is first in the view and a majority of the shard's voters is reachable.
  *
- * <p>Confined to one thread, which may wait for other nodes.
+ * <p>A nomination is only a request, and Raft still decides the election. Two coordinators on opposite sides of a
+ * network partition are therefore harmless.
+ *
+ * <p>Confined to one thread, which may block on other nodes.
  */
 final class Coordinator {
 
@@ -29,31 +31,31 @@ final class Coordinator {
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** A handover that has not come about is asked for again after so long. */
+    /** The delay before a leadership transfer that has not happened is requested again. */
     private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * After it has had somebody stand for election, it leaves it at what the replicas do by themselves for so long. Two
-     * nodes that do not reach each other, but both a third, would have their leaders depose each other for ever.
+     * The minimum time between elections that the coordinator triggers in one shard. Without it, two nodes that cannot
+     * reach each other, but can both reach a third, would depose each other's leaders forever.
      */
     private static final Duration STAND_INTERVAL = Duration.ofSeconds(10);
 
     private final Peers peers;
     private final LongSupplier nanoClock;
 
-    /** By shard. */
+    /** The request history by shard name. */
     private final Map<String, Asked> asked = new HashMap<>();
 
-    /** What it has asked for in a shard. */
+    /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
     private static final class Asked {
 
-        /** The term in which it has last had somebody stand for election: once is enough. */
+        /** The term in which the coordinator last triggered an election. It triggers at most one per term. */
         private long stoodTerm = -1;
 
         private long handoverNanos;
         private long stoodNanos;
 
-        /** Nothing yet. */
+        /** Backdates both timestamps, so that the first requests are not delayed. */
         Asked(long nowNanos) {
             this.handoverNanos = nowNanos - HANDOVER_INTERVAL.toNanos();
             this.stoodNanos = nowNanos - STAND_INTERVAL.toNanos();
@@ -66,10 +68,10 @@ final class Coordinator {
     }
 
     /**
-     * Looks whether others should lead, and asks for that. Shards of which no majority is there are left alone.
+     * Requests any leader changes that are needed. Skips shards without a reachable majority.
      *
-     * @param present the nodes that are there
-     * @param shards this node's own view, by their names
+     * @param present the reachable nodes
+     * @param shards this node's view of each shard, by shard name
      */
     void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
         if (!isCoordinator(self, present)) {
@@ -140,7 +142,10 @@ final class Coordinator {
                 });
     }
 
-    /** Has the replica stand for election that has most of the log, so that the others may vote for it; but no unfit one. */
+    /**
+     * Asks the voter with the most up-to-date log to start an election, since all others can vote for it. Does nothing
+     * if that voter is unhealthy.
+     */
     private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, Asked past) {
         long now = nanoClock.getAsLong();
         if (term == past.stoodTerm || now - past.stoodNanos < STAND_INTERVAL.toNanos()) {
@@ -167,7 +172,7 @@ final class Coordinator {
                 });
     }
 
-    /** Asks a node to do something, and leaves it at a line in the log where it does not. */
+    /** Sends a request to a node without waiting. A failure is only logged. */
     static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration patience) {
         var unused = peers.ask(node.nodeId(), request.encoded(), patience).exceptionally(e -> {
             LOG.log(Level.INFO, "Node {0} did not do so: {1}", node.nodeId(), e.getMessage());

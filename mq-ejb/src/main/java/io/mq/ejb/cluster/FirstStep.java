@@ -9,25 +9,27 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * How a node that belongs to no cluster yet comes to belong to one. A cluster is formed by one node alone, and all others
- * join it; so whatever nodes start in whatever order, there is one. A node that has lost its data cannot form a second
- * one, since it takes all seeds without data to form one without data, or as many nodes as were set.
+ * Decides whether a node without a cluster forms a cluster, joins one, or waits.
+ *
+ * <p>One node forms the cluster and all others join it, so any start order results in a single cluster. A node that has
+ * lost its data cannot form a second cluster. Forming an empty cluster requires all seeds, or the configured number of
+ * nodes, to be reachable and without data.
  */
 sealed interface FirstStep {
 
-    /** To begin a cluster, as its only member for the moment. */
+    /** Form a new cluster with this node as its first member. */
     record Form() implements FirstStep {}
 
-    /** To become a member of a cluster that there is. */
+    /** Join an existing cluster. */
     record Join(UUID cluster) implements FirstStep {}
 
-    /** To wait, with what for. */
+    /** Wait, for the given reason. */
     record Wait(String reason) implements FirstStep {}
 
     /**
-     * @param present all nodes that are there and known, this one included
-     * @param unknown how many more are there
-     * @param config whose seeds are the same in the same order for all nodes
+     * @param present all reachable nodes that have identified themselves, including this node
+     * @param unknown the number of reachable nodes that have not identified themselves yet
+     * @param config the cluster settings; all nodes must list the same seeds in the same order
      */
     static FirstStep of(NodeInfo self, List<NodeInfo> present, int unknown, ClusterConfig config) {
         Optional<NodeInfo> other =
@@ -76,8 +78,8 @@ sealed interface FirstStep {
     }
 
     /**
-     * Where nobody says which nodes there will be. With one more than so many, two of them might each take themselves for
-     * the first of those that they see.
+     * Decides for DNS discovery, where only the number of nodes is configured. Exactly that number must be reachable.
+     * With an extra node, two nodes could see different subsets and each form a cluster.
      */
     private static FirstStep byNumber(NodeInfo self, List<NodeInfo> present, int unknown, int size) {
         int there = present.size() + unknown;

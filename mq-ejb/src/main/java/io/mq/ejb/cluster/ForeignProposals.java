@@ -17,16 +17,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Has the engine append what other nodes propose for shards that this node leads, each node's in the order in which it
- * comes. The engine may have its caller wait, so each shard has a thread of its own.
+ * Submits proposals forwarded by other nodes to Ratis, in arrival order. Each shard has its own thread, because Ratis
+ * may block the submitting thread.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ForeignProposals implements Closeable {
 
     private static final Logger LOG = System.getLogger(ForeignProposals.class.getName());
 
-    /** More than all other nodes have under way. */
+    /** The queue capacity per shard. This exceeds the number of proposals that all other nodes have in flight. */
     private static final int WAITING_MAX = 100;
 
     private static final long STOP_SECONDS = 2;
@@ -34,10 +34,10 @@ final class ForeignProposals implements Closeable {
     private final RatisNode node;
     private final BooleanSupplier hasRoom;
 
-    /** By shard. */
+    /** The single-threaded executor of each shard, by shard name. */
     private final Map<String, ExecutorService> appending;
 
-    /** @param hasRoom whether this node's disk takes messages */
+    /** @param hasRoom whether this node's disk has space for messages */
     ForeignProposals(RatisNode node, int shards, BooleanSupplier hasRoom) {
         this.node = node;
         this.hasRoom = hasRoom;
@@ -48,9 +48,9 @@ final class ForeignProposals implements Closeable {
     }
 
     /**
-     * Takes one; does not wait.
+     * Queues a forwarded proposal without blocking.
      *
-     * @param answer told the {@link ProposalOutcome#encoded}, once
+     * @param answer called once with the {@linkplain ProposalOutcome#encoded encoded outcome}
      */
     void take(byte[] bytes, Consumer<byte[]> answer) {
         Consumer<ProposalOutcome> told = outcome -> answer.accept(outcome.encoded());

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What a node does before it stops: gives the lead of its shards to others, so that nobody waits until it is missed. */
+/**
+ * Transfers leadership of this node's shards before a shutdown, so that clients do not have to wait for failure
+ * detection.
+ */
 final class LeadHandover {
 
     private static final Logger LOG = System.getLogger(LeadHandover.class.getName());
@@ -23,10 +26,10 @@ final class LeadHandover {
     private LeadHandover() {}
 
     /**
-     * Hands each shard that is led here over to the node that has most of its log: of those that may lead, or else of all.
-     * Where nobody takes it over, the others will elect one.
+     * Transfers each shard that this node leads to the most up-to-date voter, preferring nodes that are eligible to
+     * lead. If a transfer fails, the remaining replicas elect a leader later.
      *
-     * @param present the nodes that are there
+     * @param present the reachable nodes
      */
     static void run(List<ShardSeat> seats, List<NodeInfo> present) {
         Set<String> all = peers(present, node -> true);

@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What this node does for others that ask. Safe for use by any thread; it may wait for the disk and for other nodes. */
+/** Handles requests from other nodes. Thread-safe. A request may block on the disk or on other nodes. */
 final class NodeAnswers {
 
     private static final Logger LOG = System.getLogger(NodeAnswers.class.getName());
@@ -28,25 +28,25 @@ final class NodeAnswers {
     private final int replicationFactor;
     private final Node node;
 
-    /** What others ask about a node itself, and tell it. */
+    /** The operations that concern the whole node rather than one shard. */
     interface Node {
 
         NodeState state();
 
         NodeReport report();
 
-        /** The nodes that are there, as far as this one knows. */
+        /** Returns the nodes in this node's view. */
         List<NodeInfo> present();
 
         void setDraining(boolean isDraining);
 
-        /** Its replicas were taken out. */
+        /** Called when the replicas with this peer id have been removed from the cluster. */
         void removed(String peerId);
     }
 
     /**
-     * @param seats by their shards' names
-     * @param replicationFactor how many replicas of a shard are to vote
+     * @param seats the components of each shard, by shard name
+     * @param replicationFactor the desired number of voters per shard
      */
     NodeAnswers(Map<String, ShardSeat> seats, int replicationFactor, Node node) {
         this.seats = Map.copyOf(seats);
@@ -129,7 +129,10 @@ final class NodeAnswers {
         }
     }
 
-    /** A node that comes with another replica has lost the one it had. */
+    /**
+     * Adds a joining replica. If the node already has a replica under another peer id, it has lost its data, and the
+     * old replica is replaced.
+     */
     private void add(NodeRequest.Join join) throws IOException {
         ShardStatus status = requireLead(join.shard());
         requireKnownLevel(join);
@@ -146,7 +149,10 @@ final class NodeAnswers {
                 });
     }
 
-    /** What its replica could not apply would stop it, and with it perhaps a majority. */
+    /**
+     * Rejects a node that does not support the shard's feature level. Its replica would stop at an unknown command,
+     * which could cost the shard its majority.
+     */
     private void requireKnownLevel(NodeRequest.Join join) throws IOException {
         int level = seat(join.shard()).data().state().level().level();
         for (NodeInfo joining : node.present()) {
@@ -156,7 +162,10 @@ final class NodeAnswers {
         }
     }
 
-    /** Only where this node, too, finds the leader gone or unfit: the election would depose a healthy leader. */
+    /**
+     * Starts an election only if this node also sees the leader as unreachable or unhealthy. An election would depose a
+     * healthy leader.
+     */
     private void standFor(NodeRequest.Stand stand) throws IOException {
         if (node.present().stream().noneMatch(each -> each.peerId().equals(stand.formerLeader()) && each.isFit())) {
             membership(stand.shard()).standForElection(stand.formerLeader());

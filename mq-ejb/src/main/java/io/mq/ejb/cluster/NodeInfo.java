@@ -10,19 +10,19 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * What a node says of itself to the others.
+ * The information that a node announces about itself to the other nodes.
  *
- * @param peerId what its replicas are called
- * @param cluster the one it belongs to; empty while it belongs to none
- * @param clusterAddress where it listens for other nodes
- * @param raftAddress where its replicas are reached
- * @param hasData whether it holds anything, be it from a time without a cluster
- * @param isDraining whether it is to lead nothing, because it is about to go
- * @param isFit whether its disk takes messages and it has what the others have
- * @param shards how many it takes its cluster to have
- * @param knownLevel the newest feature level that its version of mq knows
- * @param reachedLevel the feature level that its cluster has reached, as far as it knows
- * @param masterKeys the ids of those that it was given
+ * @param peerId the Raft peer id of the node's replicas
+ * @param cluster the id of the node's cluster; empty until it belongs to one
+ * @param clusterAddress the node's JGroups address
+ * @param raftAddress the node's Raft address
+ * @param hasData whether the node has stored data, possibly from running as a single node
+ * @param isDraining whether the node is being drained and should lead no shard
+ * @param isFit whether the node's storage and replicas are healthy and it is not fetching a snapshot
+ * @param shards the node's configured number of shards
+ * @param knownLevel the highest feature level that the node's version supports
+ * @param reachedLevel the cluster's feature level, as known to the node
+ * @param masterKeys the ids of the node's master keys
  */
 public record NodeInfo(
         NodeAddresses addresses,
@@ -46,12 +46,15 @@ public record NodeInfo(
         return cluster.equals(Optional.of(other));
     }
 
-    /** A leader that cannot take messages keeps others from taking them; one that is behind keeps them from being read. */
+    /**
+     * Returns whether the node is eligible to lead. A leader with a full disk would block publishes, and a leader that
+     * is behind would block reads.
+     */
     boolean mayLead() {
         return !isDraining && isFit;
     }
 
-    /** Why it cannot take part in a cluster of this feature level. */
+    /** Returns the message explaining that this node's version is too old for the given feature level. */
     public String whyTooOld(int level) {
         return "the cluster has feature level %d, and the mq of node '%s' knows levels up to %d; start the version there that the other nodes run"
                 .formatted(level, nodeId(), knownLevel);
@@ -140,7 +143,7 @@ public record NodeInfo(
         int knownLevel = levelFrom(in);
         int reachedLevel = levelFrom(in);
         Set<Long> masterKeys = masterKeysFrom(in);
-        // A node of an older version says nothing of TLS, and takes none here.
+        // Older versions do not send the TLS flag, and are contacted without TLS.
         boolean takesTls = in.available() > 0 && in.readBoolean();
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls),
@@ -157,12 +160,12 @@ public record NodeInfo(
                 masterKeys);
     }
 
-    /** A node of the first level says nothing of levels. */
+    /** Reads a feature level. Nodes that support only the first level do not send this field. */
     private static int levelFrom(DataInputStream in) throws IOException {
         return in.available() == 0 ? Levels.FIRST : in.readInt();
     }
 
-    /** A node of the level before encryption says nothing of keys. */
+    /** Reads the master key ids. Versions without encryption do not send this field. */
     private static Set<Long> masterKeysFrom(DataInputStream in) throws IOException {
         Set<Long> ids = new HashSet<>();
         for (int rest = in.available() == 0 ? 0 : in.readInt(); rest > 0; rest--) {

@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/** What one node asks of another: a byte for the kind, then its fields. */
+/** A request from one node to another. It is encoded as a type byte followed by the request's fields. */
 sealed interface NodeRequest {
 
-    /** To be told how the node is. Answered with {@link NodeState}. */
+    /** Requests the node's state. The response is a {@link NodeState}. */
     record AskState() implements NodeRequest {
 
         @Override
@@ -22,7 +22,9 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To be made a replica of a shard, by the leader; others answer that they are not it. Answered with nothing. */
+    /**
+     * Asks a shard's leader to add the sender as a replica. Other nodes respond with an error. The response is empty.
+     */
     record Join(String shard, String peerId, String raftAddress) implements NodeRequest {
 
         @Override
@@ -45,7 +47,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** For a snapshot of a shard. Answered with {@link SnapshotOffer}. */
+    /** Opens a snapshot of a shard for transfer. The response is a {@link SnapshotOffer}. */
     record OpenSnapshot(String shard) implements NodeRequest {
 
         @Override
@@ -55,7 +57,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** For some bytes of a snapshot. Answered with them. */
+    /** Reads a byte range of one piece of an open snapshot. The response contains the bytes. */
     record ReadSnapshot(String shard, long snapshot, int piece, long offset, int bytesMax) implements NodeRequest {
 
         @Override
@@ -69,7 +71,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To take a snapshot back. Answered with nothing. */
+    /** Releases an open snapshot. The response is empty. */
     record CloseSnapshot(String shard, long snapshot) implements NodeRequest {
 
         @Override
@@ -80,7 +82,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To lead nothing from now on, or to be free to again. Answered with nothing. */
+    /** Starts or stops draining the node. A draining node gives up leadership of all shards. The response is empty. */
     record SetDraining(boolean isDraining) implements NodeRequest {
 
         @Override
@@ -90,7 +92,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To hand a shard's leadership over to a replica, by the leader. Answered with nothing, when that is done. */
+    /** Asks a shard's leader to transfer leadership to a replica. The empty response is sent after the transfer. */
     record HandOver(String shard, String peerId) implements NodeRequest {
 
         @Override
@@ -101,7 +103,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To take a replica of a shard out, by the leader. Answered with nothing, when that is agreed upon. */
+    /** Asks a shard's leader to remove a replica. The empty response is sent after the change is committed. */
     record Remove(String shard, String peerId) implements NodeRequest {
 
         @Override
@@ -112,7 +114,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Tells a node that its replicas were taken out. Answered with nothing. */
+    /** Notifies a node that its replicas were removed. The response is empty. */
     record Removed(String peerId) implements NodeRequest {
 
         @Override
@@ -123,8 +125,8 @@ sealed interface NodeRequest {
     }
 
     /**
-     * To have an observer of a shard vote, a voter observe, or both at once, by the leader. Answered with nothing, when that
-     * is agreed upon.
+     * Asks a shard's leader to promote an observer, demote a voter, or both. The empty response is sent after the
+     * change is committed.
      */
     record ChangeVoters(String shard, Optional<String> promoted, Optional<String> demoted) implements NodeRequest {
 
@@ -145,7 +147,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** To raise a shard's feature level, by the leader. Answered with nothing, when that is agreed upon. */
+    /** Asks a shard's leader to raise the feature level. The empty response is sent after the change is committed. */
     record RaiseLevel(String shard, int level) implements NodeRequest {
 
         @Override
@@ -156,7 +158,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** For the figures that only the node has. Answered with {@link io.mq.core.overview.NodeReport}. */
+    /** Requests the node's local statistics. The response is a {@link io.mq.core.overview.NodeReport}. */
     record AskReport() implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -164,7 +166,10 @@ sealed interface NodeRequest {
         }
     }
 
-    /** For the checksums of what a replica has applied, from feature level 8 on. Answered as {@link ChecksumWatch} does. */
+    /**
+     * Requests a replica's state checksums. Requires feature level 8. {@link ChecksumWatch#encode} defines the
+     * response.
+     */
     record AskChecksums(String shard) implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -179,7 +184,7 @@ sealed interface NodeRequest {
         return bytes(this::writeTo);
     }
 
-    /** @throws IOException for what this version does not know */
+    /** @throws IOException if this version does not know the request type */
     static NodeRequest decode(byte[] bytes) throws IOException {
         DataInput in = input(bytes);
         int kind = in.readByte();
@@ -203,7 +208,7 @@ sealed interface NodeRequest {
         };
     }
 
-    /** Writes the fields of something. */
+    /** Writes the fields of a request or response. */
     @FunctionalInterface
     interface Fields {
         void writeTo(DataOutput out) throws IOException;

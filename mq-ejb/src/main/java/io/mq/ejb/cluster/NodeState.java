@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How a node is, as it says when it is asked.
+ * A node's current state, sent in response to {@link NodeRequest.AskState}.
  *
- * @param version of mq
- * @param usableDiskBytes that may still be written
- * @param delivery what it does for consumers; empty of an older version
- * @param problems what keeps it from its work, in sentences for the operator
- * @param shards by name: those that it keeps replicas of, as these see them
+ * @param version the node's mq version
+ * @param usableDiskBytes the disk space that is still available
+ * @param delivery the node's delivery statistics; empty if its version is too old to send them
+ * @param problems descriptions of the node's problems, for the operator
+ * @param shards the status of each of the node's replicas, by shard name
  */
 record NodeState(
         String version,

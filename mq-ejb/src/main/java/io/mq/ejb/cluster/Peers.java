@@ -8,56 +8,65 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The nodes that can be reached at the moment. Safe for use by any thread. */
+/** Tracks the currently reachable nodes and sends requests to them. Implementations are thread-safe. */
 public interface Peers extends Closeable {
 
-    /** What a node hears from the others. Nothing here runs on a thread that others wait for. */
+    /** Receives events and requests from other nodes. Only {@link #answer} may block. */
     interface Handler {
 
-        /** Nodes have come or gone, or say something else of themselves. One call at a time. */
+        /** Called when a node has joined, left, or announced new information. Must not block. */
         void changed();
 
-        /** Answers a request; what it throws reaches the one who asked, as text. May wait. */
+        /**
+         * Handles a request and returns the response. May block. The message of a thrown exception is sent to the
+         * requester.
+         */
         byte[] answer(byte[] request) throws IOException;
 
         /**
-         * Takes a proposal of another node, which waits for nothing here: those of one node come one after the other.
+         * Receives a proposal forwarded by another node. Must not block. Proposals from the same node arrive one at a
+         * time, in order.
          *
-         * @param answer told the outcome, once
+         * @param answer must be called once with the outcome
          */
         void proposed(byte[] proposal, Consumer<byte[]> answer);
 
-        /** This node has to go: another one of its name was there before. Called once at the most, after the start. */
+        /**
+         * Called when this node must leave because an earlier node has the same node id. Called at most once, and only
+         * after startup.
+         */
         void refused(String reason);
     }
 
-    /** Finds the other nodes. */
+    /** Discovers and connects to the other nodes. */
     @FunctionalInterface
     interface Connector {
 
         /**
-         * @param self what this node says of itself
-         * @throws StartupException where a node of its name is there already
+         * @param self the information to announce about this node
+         * @throws StartupException if another node already uses this node id
          */
         Peers connect(ClusterConfig config, NodeInfo self, Handler handler) throws IOException;
     }
 
-    /** All, this node included and none twice; the first is the coordinator. */
+    /** Returns each reachable node once, including this node. The first node is the cluster coordinator. */
     List<NodeInfo> present();
 
-    /** How many are there that have not said yet who they are. */
+    /** Returns the number of reachable nodes that have not identified themselves yet. */
     int unknown();
 
-    /** Says something else of this node. */
+    /** Announces updated information about this node. */
     void announce(NodeInfo self);
 
-    /** Asks a node and fails where it does not answer in time, or with an error. */
+    /** Sends a request to a node. The future fails on a timeout or an error response. */
     CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout);
 
     /**
-     * Takes a proposal to a node, behind those that were taken there before; waits while that node does not take what it
-     * was sent. Fails where the node goes, or says nothing for long. A node that is out of view already is sent it all the
-     * same: who leads is not for the view to say.
+     * Forwards a proposal to a node. Proposals to the same node arrive in order, and this method blocks under
+     * back-pressure. The future fails if the node leaves the view or does not respond in time.
+     *
+     * <p>The proposal is sent even if the node has already left the view, because Raft, not the view, determines the
+     * leader.
      */
     CompletableFuture<byte[]> propose(String nodeId, byte[] proposal);
 }

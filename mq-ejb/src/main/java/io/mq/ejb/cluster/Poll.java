@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** One question to many nodes at the same time. */
+/** Sends the same request to several nodes in parallel. */
 final class Poll {
 
     private static final Logger LOG = System.getLogger(Poll.class.getName());
 
     private Poll() {}
 
-    /** Reads an answer. */
+    /** Decodes a response. */
     @FunctionalInterface
     interface Decoder<T> {
         T decode(byte[] answer) throws IOException;
     }
 
-    /** Waits for the answers; who does not answer in time, or not as expected, is left out. */
+    /** Sends the request and waits for the responses. Nodes that time out or send an invalid response are omitted. */
     static <T> Map<NodeInfo, T> of(
             Peers peers, Collection<NodeInfo> nodes, NodeRequest question, Duration patience, Decoder<T> decoder) {
         byte[] request = question.encoded();

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out that this node's replicas were taken out while it could not hear of it: nobody sends it anything any more, not
- * even that. So it asks, while it hears of no leader. Confined to one thread.
+ * Detects that this node was removed from the cluster while it was unreachable. No leader contacts a removed node, so
+ * this node polls the other nodes whenever one of its shards has no known leader. Confined to one thread.
  */
 final class RemovalWatch {
 
@@ -21,7 +21,7 @@ final class RemovalWatch {
 
     private long askedNanos;
 
-    /** Set by threads that bring answers. */
+    /** Set by the threads that deliver responses. */
     private volatile boolean isRemoved;
 
     RemovalWatch(Peers peers, LongSupplier nanoClock) {
@@ -31,9 +31,9 @@ final class RemovalWatch {
     }
 
     /**
-     * Asks the others now and then; what they say is known a while later.
+     * Polls the other nodes if a poll is due. The result appears later in {@link #isRemoved}.
      *
-     * @param unheard the shards of which this node has, or should have, a replica that hears of no leader
+     * @param unheard the shards that this node has joined but in which it knows no leader
      */
     void step(NodeInfo self, List<NodeInfo> members, Set<String> unheard) {
         long now = nanoClock.getAsLong();
@@ -55,7 +55,10 @@ final class RemovalWatch {
         }
     }
 
-    /** Only a leader knows, and only when no change is under way that may yet be undone. */
+    /**
+     * Returns whether a response proves the removal. Only a leader with a committed configuration is trusted, because
+     * an uncommitted change may still be undone.
+     */
     private static boolean saysRemoved(byte[] answer, String peerId, Set<String> unheard) {
         try {
             NodeState state = NodeState.decode(answer);

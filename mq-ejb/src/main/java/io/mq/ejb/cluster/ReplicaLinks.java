@@ -12,10 +12,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Connects a replica's log with the other nodes: proposals go to the leader, and checkpoints come from it. Exists before the
- * node is connected to them.
+ * Connects a replica's Raft log to the other nodes. Forwards proposals to the leader, and fetches snapshots from the
+ * leader. Created before this node has connected to other nodes.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
@@ -26,10 +26,10 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
     private final Runnable onChange;
 
     /**
-     * @param peers gives null until the node is connected to the others
-     * @param seat is asked once the log is open
-     * @param snapshots may wait for the disk and for other nodes for long
-     * @param onChange must not wait
+     * @param peers returns null until this node has connected to the other nodes
+     * @param seat called only after the Raft log is open
+     * @param snapshots runs snapshot fetches, which can block for a long time
+     * @param onChange must not block
      */
     ReplicaLinks(
             ShardReplica replica,

@@ -6,15 +6,15 @@ import io.mq.ejb.ratis.ShardMembership;
 import io.mq.ejb.ratis.ShardReplica;
 
 /**
- * A node's part in one shard, but for what is decided about it.
+ * The components that this node has for one shard.
  *
- * @param replica this node's own
- * @param membership who keeps replicas and who leads, where it is to be changed
- * @param leadership what the broker is told of that
- * @param data what this node's replica drives
- * @param lender lends its checkpoints to others
- * @param fetcher fetches theirs
- * @param checksums compares what it has applied with what they have
+ * @param replica this node's replica
+ * @param membership changes the shard's replicas and leader
+ * @param leadership publishes the current leader to the broker
+ * @param data the state and storage to which the replica applies entries
+ * @param lender serves snapshots to other nodes
+ * @param fetcher fetches snapshots from other nodes
+ * @param checksums compares the replica's state with the other replicas
  */
 record ShardSeat(
         ShardReplica replica,

@@ -21,9 +21,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * What a node does about one shard: its replica begins, is counted by the others, and finds out who leads.
+ * The maintenance task for this node's replica of one shard. Creates the replica, has it added to the Raft group,
+ * checks its health and tracks the leader.
  *
- * <p>Confined to one thread, but for what it says of itself.
+ * <p>Confined to one thread, except for the status methods.
  */
 final class ShardUpkeep {
 
@@ -31,10 +32,10 @@ final class ShardUpkeep {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a replica may be a voter before it votes. */
+    /** How long a promoted replica may take to start voting before its log is reopened. */
     private static final Duration VOTE_WITHIN = Duration.ofSeconds(2);
 
-    /** What a leader sent before it went out of view may arrive that much later. */
+    /** How long after a leader has left the view its earlier messages may still arrive. */
     private static final Duration UNDER_WAY = Duration.ofMillis(100);
 
     private static final String LOG_HAS_ENDED =
@@ -50,25 +51,25 @@ final class ShardUpkeep {
     private final LongSupplier nanoClock;
     private final StallWatch stall;
 
-    /** By peer: all members that have ever been there. */
+    /** The addresses of all members seen since startup, by peer id. */
     private final Map<String, NodeAddresses> met = new HashMap<>();
 
-    /** When this replica last voted, or had no vote. */
+    /** The last time at which this replica was not waiting for a promotion to take effect. */
     private long votingNanos;
 
-    /** The latest term whose leader was in view. */
+    /** The latest term whose leader was in the JGroups view. */
     private long seenTerm = -1;
 
-    /** Since when that leader is out of view; empty while it is not. */
+    /** The time at which the leader of {@link #seenTerm} left the view. Empty while that leader is in the view. */
     private OptionalLong lostNanos = OptionalLong.empty();
 
     /**
-     * Whether this replica has had everything since this node's start. Before, the others cannot do without one of their own:
-     * whoever restarts all nodes, one after the other, waits until each is ready.
+     * Whether this replica has caught up at least once since startup. The node is not ready until then, so a rolling
+     * restart does not stop the next node too early.
      */
     private boolean isUpToDate;
 
-    /** Why this replica must not lead or be made a voter; empty where it may. */
+    /** The reason why this replica must not lead or become a voter. Empty if it is healthy. */
     private Optional<String> whyUnfit = Optional.empty();
 
     private boolean isStalled;
@@ -90,12 +91,12 @@ final class ShardUpkeep {
         return seat.shard();
     }
 
-    /** Whether this node keeps a replica, be it one that has yet to be added. */
+    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
     boolean isHere() {
         return seat.replica().isHere();
     }
 
-    /** The level that the shard has reached, as far as this node has applied the log. */
+    /** Returns the shard's feature level according to the entries that this node has applied. */
     int featureLevel() {
         return seat.data().state().level().level();
     }
@@ -109,13 +110,13 @@ final class ShardUpkeep {
     }
 
     /**
-     * Takes part as far as it can.
+     * Runs one maintenance step.
      *
-     * @param members the nodes of this cluster that are there
-     * @return the shard as this replica sees it; empty where its log has ended
+     * @param members the reachable nodes of this cluster
+     * @return the shard's status as this replica sees it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
-        // Closing the log would wait for a stalled replica to apply what is committed.
+        // Do not reopen a stalled replica's open log. Closing it would block until all committed entries are applied.
         if (!isStalled || !seat.replica().isOpen()) {
             reopenWhereDue();
         }
@@ -146,7 +147,7 @@ final class ShardUpkeep {
 
     private Optional<String> whyStalled() throws IOException {
         Progress progress = seat.replica().progress();
-        // Nothing is applied while a leader's checkpoint is put in place.
+        // No entries are applied while a snapshot is being fetched, which is not a stall.
         if (!stall.isStalled(progress) || isBehind()) {
             return Optional.empty();
         }
@@ -158,9 +159,11 @@ final class ShardUpkeep {
     }
 
     /**
-     * An unfit replica may still win an election. It has a fit voter with all of its log start the next one. Ratis transfers
-     * leadership only from a leader that has applied its first entry, which a stalled one never does; and a leader that
-     * merely steps down usually wins again, because its election timer expires before its followers' timers.
+     * Makes an unhealthy leader give up leadership by asking a healthy, caught-up voter to start an election.
+     *
+     * <p>A leadership transfer would not work, because Ratis requires the leader to have applied its first entry, which
+     * a stalled leader never does. A leader that merely steps down usually wins again, because its election timer
+     * expires before those of its followers.
      */
     private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
         successor(members, status)
@@ -168,7 +171,7 @@ final class ShardUpkeep {
                         Coordinator.ask(peers, node, new NodeRequest.Stand(shard(), self.peerId()), ASK_TIMEOUT));
     }
 
-    /** A voter that lacks part of the leader's log would start an election that it cannot win. */
+    /** Returns an eligible voter that has the leader's whole log. A lagging voter could not win the election. */
     static Optional<NodeInfo> successor(List<NodeInfo> members, ShardStatus status) {
         Map<String, Long> lags = status.lags();
         return members.stream()
@@ -177,7 +180,10 @@ final class ShardUpkeep {
                 .findFirst();
     }
 
-    /** A diverged replica may still win an election. It serves no client then, unless no other replica votes. */
+    /**
+     * Returns whether this replica won an election although it has diverged. Such a leader serves no clients, unless it
+     * is the only voter.
+     */
     private boolean isBarredLeader(ShardStatus status) {
         return status.isLeading()
                 && status.voters().size() > 1
@@ -248,9 +254,9 @@ final class ShardUpkeep {
     }
 
     /**
-     * Where a leader is reached. One that is out of view is there all the same where it was elected since, or where this
-     * replica has heard from it since: it is the coordinator who says what is in view, and the coordinator alone may have
-     * lost sight of it.
+     * Returns the leader's addresses, or empty if the leader appears to have failed. A leader outside the JGroups view
+     * still counts as alive if it was elected, or has contacted this replica, since leaving the view. The cluster
+     * coordinator defines the view, and may be the only node that has lost contact with the leader.
      */
     private Optional<NodeAddresses> addressesOf(String leader, long itsTerm, List<NodeInfo> members)
             throws IOException {
@@ -279,14 +285,14 @@ final class ShardUpkeep {
         seat.leadership().update(false, Optional.empty());
     }
 
-    // --- any thread ---
+    // --- called from any thread ---
 
-    /** What keeps the node from taking part; empty where nothing does. */
+    /** Returns the problem that keeps this node from participating in the shard, or an empty string. */
     String problem() {
         return problem;
     }
 
-    /** Whether this node takes over what others have of the shard. */
+    /** Returns whether this node is fetching a snapshot of the shard. */
     boolean isBehind() {
         return seat.fetcher().isFetching();
     }

@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Fetches another node's checkpoint of a shard and puts it in the place of this node's. Takes memory for one request at a
- * time, and no more of the network and the sender's disk than so many bytes a second.
+ * Fetches a snapshot of a shard from another node, and replaces the local data with it. Holds only one response in
+ * memory at a time. The transfer rate is limited to protect the network and the sender's disk.
  */
 final class SnapshotFetcher {
 
@@ -32,14 +32,17 @@ final class SnapshotFetcher {
 
     private static final int REQUEST_BYTES = 1 << 20;
 
-    /** How long a sender may take for the checkpoint with which it begins. */
+    /** The timeout for opening a snapshot, which includes a checkpoint on the sending node. */
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int ATTEMPTS = 3;
 
-    /** The leader asks again as soon as it hears of a failure, which takes no time where it cannot be reached. */
+    /**
+     * Delays the report of a failed fetch. The leader repeats its request immediately, so fetches from an unreachable
+     * node would otherwise spin.
+     */
     static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private static final Executor AFTER_THE_PAUSE =
@@ -56,7 +59,7 @@ final class SnapshotFetcher {
     private final AtomicLong bytesReceived = new AtomicLong();
     private final AtomicInteger pending = new AtomicInteger();
 
-    /** @param peers not asked for before something is fetched */
+    /** @param peers not called before the first fetch */
     SnapshotFetcher(
             Supplier<Peers> peers,
             String shard,
@@ -73,13 +76,12 @@ final class SnapshotFetcher {
     }
 
     /**
-     * Answers up to where this node has everything once the checkpoint is in place.
+     * Fetches and installs a snapshot. The future completes with the snapshot's log position.
      *
-     * @param threads on which the fetches of all shards take turns
+     * @param threads the executor that runs the fetches of all shards, one at a time
      */
     CompletableFuture<LogPosition> fetch(String nodeId, Replica replica, Executor threads) {
-        // A fetch that waits for its turn counts: a log that was opened anew meanwhile would not hear of the
-        // checkpoint.
+        // Count queued fetches too, to prevent a reopening of the log. A reopened log would not learn of the snapshot.
         pending.incrementAndGet();
         return CompletableFuture.completedFuture(nodeId)
                 .thenApplyAsync(node -> fetchCounted(node, replica), threads)
@@ -99,7 +101,7 @@ final class SnapshotFetcher {
         }
     }
 
-    /** Whether this node is about to replace what it has of the shard. */
+    /** Returns whether a fetch is queued or running. */
     boolean isFetching() {
         return pending.get() > 0;
     }
@@ -161,9 +163,9 @@ final class SnapshotFetcher {
         }
     }
 
-    // --- any thread; since this node's start ---
+    // --- counters since startup, readable from any thread ---
 
-    /** Checkpoints that were put in place. */
+    /** Returns the number of snapshots installed. */
     long taken() {
         return taken.get();
     }

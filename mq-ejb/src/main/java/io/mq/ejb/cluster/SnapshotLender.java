@@ -13,18 +13,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/**
- * Lends this node's checkpoint of a shard to others, and takes back what is not asked for any more. Safe for use by any
- * thread.
- */
+/** Serves snapshots of a shard to other nodes, and deletes snapshots that are no longer being read. Thread-safe. */
 final class SnapshotLender implements Closeable {
 
     private static final Logger LOG = System.getLogger(SnapshotLender.class.getName());
 
-    /** A borrower that is silent for so long has gone. */
+    /** A snapshot that is not read for this long is considered abandoned. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
-    /** Until this node's log knows that the borrower is done, what comes after the checkpoint is not to be forgotten. */
+    /**
+     * How long a released snapshot stays open. This keeps the entries after it in the Raft log until Ratis learns that
+     * the follower has installed it.
+     */
     private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
 
     private static final int BYTES_MAX = 1 << 20;
@@ -50,7 +50,7 @@ final class SnapshotLender implements Closeable {
         this.nanoClock = nanoClock;
     }
 
-    /** Lends a checkpoint of now, as far as the disk has room for one. */
+    /** Opens a snapshot for another node. Takes a new checkpoint first if there is enough disk space. */
     SnapshotOffer lend() throws IOException {
         var unused = data.checkpoint();
         OutgoingSnapshot snapshot = data.checkpointer().openSnapshot();
@@ -75,12 +75,12 @@ final class SnapshotLender implements Closeable {
         return read;
     }
 
-    /** Since this node's start. */
+    /** Returns the snapshot bytes sent since startup. */
     long bytesSent() {
         return bytesSent.get();
     }
 
-    /** What belongs to it is kept for a moment. */
+    /** Marks a snapshot as released. It is deleted after {@link #KEPT_AFTER}. */
     void takeBack(long number) {
         Lent found = lent.get(number);
         if (found != null) {
@@ -89,7 +89,7 @@ final class SnapshotLender implements Closeable {
         }
     }
 
-    /** To be called now and then. */
+    /** Deletes released and abandoned snapshots. Call this periodically. */
     void takeBackIdle() {
         long now = nanoClock.getAsLong();
         lent.forEach((number, each) -> {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A snapshot that a node lends to another, and the number by which it is asked for it. */
+/** Describes a snapshot that is open for transfer: the id to use in read requests, and the snapshot's pieces. */
 record SnapshotOffer(long snapshot, List<SnapshotPiece> pieces) {
 
     byte[] encoded() {

@@ -4,13 +4,16 @@ import io.mq.ejb.ratis.ShardReplica.Progress;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Notices that a replica applies nothing although it has committed entries to apply. Confined to one thread. */
+/** Detects a replica that has committed entries to apply but makes no progress. Confined to one thread. */
 final class StallWatch {
 
-    /** Far longer than the largest entry takes to be applied on a busy disk. */
+    /**
+     * The time without progress that counts as a stall. It is far longer than applying the largest entry takes on a
+     * busy disk.
+     */
     static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
-    /** A longer time between two checks counts as this much: the whole process may have been paused. */
+    /** Caps the time counted between two checks, so that a pause of the whole process is not mistaken for a stall. */
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(1);
 
     private final LongSupplier nanoClock;
@@ -23,7 +26,7 @@ final class StallWatch {
         this.nanoClock = nanoClock;
     }
 
-    /** To be called several times a second. */
+    /** Records the replica's progress and returns whether it has stalled. Call this several times a second. */
     boolean isStalled(Progress progress) {
         long now = nanoClock.getAsLong();
         boolean isWaiting = last.commitIndex() > last.appliedIndex() && progress.appliedIndex() == last.appliedIndex();

@@ -19,26 +19,29 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Says whose replicas should vote, while this node coordinates: see {@link VoterPlacement}. The leader of a shard has its
- * replicas agree upon that.
+ * Proposes changes to each shard's voters while this node is the cluster coordinator. {@link VoterPlacement} chooses
+ * the changes, and the shard's leader commits them through Raft.
  *
- * <p>Confined to one thread, which it does not keep waiting.
+ * <p>Confined to one thread, and never blocks.
  */
 final class VoterKeeper {
 
     private static final Logger LOG = System.getLogger(VoterKeeper.class.getName());
 
-    /** A restart of a machine takes less; a change of who votes moves no data, so nothing is gained by waiting longer. */
+    /**
+     * How long a voter may be absent before it is replaced. This allows for a reboot. A longer wait gains nothing,
+     * because changing voters moves no data.
+     */
     static final Duration GONE_AFTER = Duration.ofSeconds(30);
 
-    /** A change takes no longer, or has failed and is wished for again. */
+    /** The minimum time between voter change requests. By then the previous change has finished or failed. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final int replicationFactor;
     private final Peers peers;
     private final LongSupplier nanoClock;
 
-    /** By peer: since when it has not been there. */
+    /** The time since which each absent replica has been unreachable, by peer id. */
     private final Map<String, Long> missing = new HashMap<>();
 
     private long askedNanos;
@@ -51,10 +54,10 @@ final class VoterKeeper {
     }
 
     /**
-     * Looks whether others should vote, and asks for that.
+     * Requests any voter changes that are needed.
      *
-     * @param present the nodes that are there
-     * @param shards this node's own view, by their names
+     * @param present the reachable nodes
+     * @param shards this node's view of each shard, by shard name
      */
     void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
         long now = nanoClock.getAsLong();

@@ -1,6 +1,6 @@
 /**
- * A node's part in its cluster: who it is ({@link io.mq.ejb.cluster.ClusterIdentity}), how it comes to belong to one, and
- * who should lead and vote while it coordinates ({@link io.mq.ejb.cluster.Coordinator}). It knows the other nodes through
- * {@link io.mq.ejb.cluster.Peers} and the shards' logs through {@link io.mq.ejb.ratis.RatisNode}.
+ * Cluster membership and coordination: the node's identity ({@link io.mq.ejb.cluster.ClusterIdentity}), forming and
+ * joining a cluster, and the placement of leaders and voters ({@link io.mq.ejb.cluster.Coordinator}). Other nodes are
+ * reached through {@link io.mq.ejb.cluster.Peers}, and the Raft logs through {@link io.mq.ejb.ratis.RatisNode}.
  */
 package io.mq.ejb.cluster;

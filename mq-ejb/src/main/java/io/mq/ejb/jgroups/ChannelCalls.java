@@ -24,26 +24,26 @@ import org.jgroups.Message;
 import org.jgroups.Message.Flag;
 
 /**
- * Requests to other members of a channel and the answers to them. Nothing but bytes is sent and received.
+ * A request-response protocol over a JGroups channel. Requests and responses are plain byte arrays.
  *
  * <table>
- * <caption>A message</caption>
- * <tr><td>1 byte</td><td>1 request, 2 answer, 3 error, 4 request that is taken in its turn</td></tr>
- * <tr><td>8 bytes</td><td>the number of the request, the sender's own</td></tr>
- * <tr><td>the rest</td><td>what is asked or answered; of an error the text in UTF-8</td></tr>
+ * <caption>Message format</caption>
+ * <tr><td>1 byte</td><td>type: 1 request, 2 response, 3 error, 4 ordered request</td></tr>
+ * <tr><td>8 bytes</td><td>request id, assigned by the requester</td></tr>
+ * <tr><td>the rest</td><td>the body; for an error, its message in UTF-8</td></tr>
  * </table>
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ChannelCalls {
 
-    /** Answers a request of another member; may wait. */
+    /** Handles a request from another member. May block. */
     @FunctionalInterface
     interface Answerer {
         byte[] answer(Address from, byte[] request) throws IOException;
     }
 
-    /** Takes requests of other members in the order in which each has sent them; does not wait. */
+    /** Receives ordered requests from other members, in each sender's order. Must not block. */
     @FunctionalInterface
     interface Taker {
         void take(Address from, byte[] request, Consumer<byte[]> answer);
@@ -57,13 +57,15 @@ final class ChannelCalls {
     private static final byte IN_TURN = 4;
     private static final int HEADER_BYTES = 1 + Long.BYTES;
 
-    /** Requests name a few things; a list of them has no place here. */
+    /** The size limit of an unordered request. Such requests carry only a few names and numbers. */
     private static final int REQUEST_BYTES_MAX = 256 << 10;
 
-    /** A snapshot's pieces are 1 MiB; the list of all of them may be longer. */
+    /**
+     * The size limit of a response. Snapshot reads return at most 1 MiB, but a snapshot's list of pieces can be larger.
+     */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
-    /** More than a node has reason to ask at once. */
+    /** The limit on pending requests, which is well above what a node needs in normal operation. */
     private static final int PENDING_MAX = 1000;
 
     private final JChannel channel;
@@ -72,15 +74,15 @@ final class ChannelCalls {
     private final Taker taker;
     private final AtomicLong numbers = new AtomicLong();
 
-    /** By number. */
+    /** The requests that await a response, by request id. */
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-    /** The nodes that are there. */
+    /** The members of the current JGroups view. */
     private volatile List<Address> members = List.of();
 
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
-    /** @param answering runs what answers, and may reject it */
+    /** @param answering the executor that runs the request handler; it may reject tasks */
     ChannelCalls(JChannel channel, Executor answering, Answerer answerer, Taker taker) {
         this.channel = channel;
         this.answering = answering;
@@ -89,8 +91,8 @@ final class ChannelCalls {
     }
 
     /**
-     * Asks a member, and fails with an {@link IOException} where it goes, answers with an error or not in time. Of one that
-     * is no member when it is asked, only the time tells.
+     * Sends a request to a member. The future fails with an {@link IOException} if the member leaves the view, responds
+     * with an error, or times out. If the recipient is already outside the view, only the timeout detects its failure.
      */
     CompletableFuture<byte[]> call(Address to, byte[] request, Duration timeout) {
         if (request.length > REQUEST_BYTES_MAX) {
@@ -101,8 +103,8 @@ final class ChannelCalls {
     }
 
     /**
-     * The same, of what is taken behind what this member has sent so before, and may be of any length. Waits while the
-     * other one does not take what it was sent.
+     * Like {@link #call}, but the recipient handles these requests in the order sent, and their size is not limited.
+     * Blocks under back-pressure from the recipient.
      */
     CompletableFuture<byte[]> callInTurn(Address to, byte[] request, Duration timeout) {
         return call(to, IN_TURN, request, timeout);
@@ -120,7 +122,7 @@ final class ChannelCalls {
         try {
             send(to, kind, number, request);
             if (wasMember && !members.contains(to)) {
-                // It has gone after it was looked up, and nobody would say so any more.
+                // The member left during this call, so the view change may have missed this request.
                 answer.completeExceptionally(gone());
             }
         } catch (Exception e) {
@@ -142,13 +144,13 @@ final class ChannelCalls {
                 .array();
         BytesMessage message = new BytesMessage(to, framed);
         if (kind == REQUEST || kind == ERROR) {
-            // It is small, and the one who sends it is not to wait for a receiver that is slow.
+            // Bypass flow control. The message is small, and its sender must not block on a slow receiver.
             message.setFlag(Flag.NO_FC);
         }
         channel.send(message);
     }
 
-    /** To be called with everything that arrives; does not wait. */
+    /** Handles an incoming message without blocking. Call this for every message on the channel. */
     void received(Message message) {
         if (!(message instanceof BytesMessage) || message.getLength() < HEADER_BYTES) {
             LOG.log(Level.WARNING, "{0} sends what no node of mq sends; it is ignored", message.getSrc());
@@ -210,7 +212,7 @@ final class ChannelCalls {
         }
     }
 
-    /** Lets go of requests to those that were members until now and are not any more. */
+    /** Updates the view, and fails the pending requests to members that have left it. */
     void retain(Collection<Address> present) {
         List<Address> gone =
                 members.stream().filter(member -> !present.contains(member)).toList();

@@ -21,8 +21,8 @@ import org.jgroups.protocols.TCP;
 import org.jgroups.util.TLSClientAuth;
 
 /**
- * The stack of protocols between the nodes of a cluster: {@code server-config/jgroups} or the one that is set, filled in
- * for one node.
+ * Builds a node's JGroups channel from the built-in protocol stack in {@code server-config/jgroups}, or from a
+ * configured stack file.
  */
 final class ChannelStack {
 
@@ -31,9 +31,9 @@ final class ChannelStack {
     private ChannelStack() {}
 
     /**
-     * A channel that is not connected yet.
+     * Creates an unconnected channel.
      *
-     * @throws StartupException where a stack is set that cannot be used
+     * @throws StartupException if the configured stack is unusable
      */
     static JChannel channel(ClusterConfig config) throws IOException {
         JChannel channel = of(config);
@@ -100,7 +100,9 @@ final class ChannelStack {
                 StartupFailure.BAD_CONFIGURATION, "mq.cluster.stack=%s %s".formatted(path, complaint), cause);
     }
 
-    /** Not by system properties, which are one node's alone where several share a process. */
+    /**
+     * Substitutes this node's settings into the stack. System properties would not work when several nodes share a JVM.
+     */
     private static String filledIn(String stack, ClusterConfig config) {
         return stack.replace("${mq.cluster.host}", config.address().host())
                 .replace("${mq.cluster.port}", Integer.toString(config.address().port()))
@@ -115,7 +117,7 @@ final class ChannelStack {
                         .collect(Collectors.joining(",")));
     }
 
-    /** Not in the stack's text, since secrets are not to be where texts are shown. */
+    /** Enables TLS in code, so that no secrets appear in the stack's XML, which may be displayed. */
     private static void encrypt(JChannel channel, LiveCertificates certificates) throws IOException {
         TCP transport = channel.getProtocolStack().findProtocol(TCP.class);
         if (transport == null) {

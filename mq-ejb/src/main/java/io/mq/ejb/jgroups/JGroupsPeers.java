@@ -26,10 +26,11 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 
 /**
- * The other nodes, found and watched by JGroups. Each tells each what it is when they meet, and when that changes. A
- * request begins with a byte that says whether it is that or for the node.
+ * Implements {@link Peers} with JGroups discovery and failure detection. Nodes exchange their {@link NodeInfo} when
+ * they meet and whenever it changes. The first byte of a request distinguishes such an introduction from a request for
+ * the handler.
  *
- * <p>Of two nodes of one name, the one goes that came later; for the others it is not there.
+ * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it.
  */
 public final class JGroupsPeers implements Peers {
 
@@ -45,22 +46,22 @@ public final class JGroupsPeers implements Peers {
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
     private static final long STOP_SECONDS = 2;
 
-    /** A leader that has not answered by then is not one any more. */
+    /** The timeout of a forwarded proposal. A node that takes longer to respond is no longer the leader. */
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
 
     private final Handler handler;
     private final JChannel channel;
     private final ChannelCalls calls;
 
-    /** Answers wait for the disk and for other nodes, which the threads of JGroups must not. */
+    /** Runs request handlers. They block on the disk and on other nodes, which JGroups threads must not do. */
     private final ExecutorService answering;
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
 
-    /** By the node's name: where those were that went out of view last. They may be there all the same. */
+    /** The last address of each node that has left the view, by node id. Such a node may still be running. */
     private final Map<String, Address> lost = new ConcurrentHashMap<>();
 
-    /** Why this node has to go; null where it may stay. */
+    /** The reason why this node must leave the cluster, or null. */
     private final AtomicReference<String> refusal = new AtomicReference<>();
 
     private volatile NodeInfo self;
@@ -77,7 +78,10 @@ public final class JGroupsPeers implements Peers {
         channel.setReceiver(new Incoming());
     }
 
-    /** Returns when this node is in a view, be it alone: within a second or two where nobody answers. */
+    /**
+     * Connects to the cluster and returns once this node is in a view. If no other node responds, this node forms its
+     * own view within a second or two.
+     */
     public static Peers connect(ClusterConfig config, NodeInfo self, Handler handler) throws IOException {
         WireMessages.restrict();
         JGroupsPeers peers = new JGroupsPeers(ChannelStack.channel(config).setName(self.nodeId()), self, handler);
@@ -94,7 +98,7 @@ public final class JGroupsPeers implements Peers {
         }
     }
 
-    /** Waits until all others have said who they are, or are taken for dead. */
+    /** Fails if another node has this node id. Waits until all members have identified themselves or timed out. */
     private void requireOwnName() {
         introduceTo(view).join();
         isConnected = true;
@@ -132,7 +136,7 @@ public final class JGroupsPeers implements Peers {
         }
     }
 
-    /** Completes when all have answered, or have not in time. */
+    /** Exchanges node information with the members. The future completes when all have responded or timed out. */
     private CompletableFuture<Void> introduceTo(List<Address> members) {
         byte[] introduction = framed(INTRODUCTION, self.encoded());
         return CompletableFuture.allOf(members.stream()
@@ -169,7 +173,10 @@ public final class JGroupsPeers implements Peers {
         return info.knownLevel() < self.reachedLevel();
     }
 
-    /** Whether a node keeps a name that another one has too: one that is in a cluster does, else the one in view first. */
+    /**
+     * Returns whether {@code member} wins a node id conflict with {@code other}. A node that belongs to a cluster wins;
+     * otherwise the node that is first in the view wins.
+     */
     private boolean isBefore(Address member, NodeInfo info, Address other, NodeInfo otherInfo) {
         if (info.cluster().isPresent() != otherInfo.cluster().isPresent()) {
             return info.cluster().isPresent();
@@ -177,7 +184,7 @@ public final class JGroupsPeers implements Peers {
         return position(member) < position(other);
     }
 
-    /** A node that is not in the view of this one yet comes last. */
+    /** Returns a member's position in the view. A member that is not in this node's view yet sorts last. */
     private int position(Address member) {
         int position = view.indexOf(member);
         return position < 0 ? Integer.MAX_VALUE : position;
@@ -206,8 +213,8 @@ public final class JGroupsPeers implements Peers {
     }
 
     /**
-     * Answers nothing, for a node of version 0.2.0 to log that it does not understand this one and has to be updated. It is told
-     * first who is there: one that has data and knows of nobody forms a cluster.
+     * Returns an empty response, which makes a node of version 0.2.0 log that it must be updated. This node introduces
+     * itself first, because an old node that has data and knows no other node would form its own cluster.
      */
     private byte[] answerTooOld(Address member) {
         introduceTo(List.of(member)).join();
@@ -221,7 +228,7 @@ public final class JGroupsPeers implements Peers {
         return framed;
     }
 
-    /** By the node's name, in the view's order. */
+    /** Returns the address of each identified member by node id, in view order. */
     private Map<String, Address> members() {
         Map<String, Address> members = new LinkedHashMap<>();
         for (Address member : view) {
@@ -236,7 +243,7 @@ public final class JGroupsPeers implements Peers {
         return members;
     }
 
-    /** Null where it has not said yet who it is. */
+    /** Returns a member's information, or null if the member has not identified itself yet. */
     private NodeInfo info(Address member) {
         return member.equals(channel.getAddress()) ? self : known.get(member);
     }

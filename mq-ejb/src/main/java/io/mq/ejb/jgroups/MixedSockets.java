@@ -13,10 +13,13 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jgroups.util.DefaultSocketFactory;
 
-/** The channel's sockets while a cluster changes to TLS: the first byte of a connection tells whether it has TLS. */
+/**
+ * Creates JGroups sockets that accept both TLS and plaintext while a cluster migrates to TLS. The first byte of a
+ * connection identifies the protocol.
+ */
 final class MixedSockets extends DefaultSocketFactory {
 
-    /** JGroups itself waits as long for a new peer's address, on the same thread. */
+    /** How long to wait for the first byte. JGroups waits equally long for a new peer's address on the same thread. */
     private static final int SILENCE_MILLIS_MAX = 2_000;
 
     private final SSLSocketFactory tls;
@@ -54,12 +57,12 @@ final class MixedSockets extends DefaultSocketFactory {
         return socket;
     }
 
-    /** Its reader gets the first byte again. */
+    /** A socket whose first byte can be inspected without consuming it. */
     private static final class PeekedSocket extends Socket {
 
         private PushbackInputStream in;
 
-        /** The first byte; -1 where the peer has closed without one. */
+        /** Returns the first byte, or -1 if the peer closed the connection without sending any. */
         int peek() throws IOException {
             in = new PushbackInputStream(super.getInputStream());
             setSoTimeout(SILENCE_MILLIS_MAX);

@@ -16,18 +16,18 @@ import org.jgroups.util.SeqnoList;
 import org.jgroups.util.SizeStreamable;
 
 /**
- * What JGroups makes of the bytes that arrive. By itself it would make any serializable Java object that the sender
- * names, which is how a process is taken over; here it makes bytes, and the two kinds of lists by which its protocols say
- * what they have received.
+ * Restricts what JGroups deserializes. By default it instantiates any serializable class that the sender names, which
+ * allows remote code execution. This class permits only byte arrays, and the sequence number lists and digests that the
+ * JGroups protocols need.
  */
 final class WireMessages extends MessageFactory {
 
-    /** More than any message on the wire has: large ones are sent in fragments of at most 60 KiB. */
+    /** The size limit of a received message. Larger messages are always sent in fragments of at most 60 KiB. */
     private static final int BYTES_MAX = 1 << 20;
 
     private WireMessages() {}
 
-    /** For all channels of this process; may be called again. */
+    /** Installs the restrictions for all channels in this JVM. Idempotent. */
     static synchronized void restrict() {
         creators[Message.BYTES_MSG] = ReceivedBytes::new;
         creators[Message.FRAG_MSG] = ReceivedFragment::new;

@@ -1,2 +1,2 @@
-/** The other nodes of a cluster, found, watched and called by JGroups. */
+/** Node discovery, failure detection and node-to-node requests, implemented with JGroups. */
 package io.mq.ejb.jgroups;

@@ -8,28 +8,32 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Sends a follower each large entry in several requests. So heartbeats go in between, without which the leader would fall, and
- * neither side has all of the entry in memory.
+ * Sends each large entry to a follower in chunks, one per request. Heartbeats can pass between the chunks, so the
+ * leader keeps its leadership, and neither side needs the whole entry in memory.
  *
- * <p>The engine knows nothing of pieces. It takes the entry for sent after the first one; that is undone before the next, until
- * the last is sent. Where the engine itself goes back because something was lost, the entry begins anew.
+ * <p>Ratis is unaware of chunks, and advances the follower's next index after each request. This class resets the index
+ * until the last chunk is sent. If Ratis itself rewinds the index after a lost request, the entry is sent again from
+ * the start.
  *
- * <p>Confined to the appender's thread, but for what says otherwise.
+ * <p>Confined to the appender's thread unless noted otherwise.
  */
 final class PieceByPiece {
 
-    /** Follows the recipient's name. Version 0.2.0 does not know pieces, and refuses what is for another replica. */
+    /**
+     * A suffix for the recipient's peer id on chunk requests. It makes version 0.2.0, which does not support chunks,
+     * reject them as misaddressed.
+     */
     private static final ByteString IN_PIECES = ByteString.copyFromUtf8("/pieces");
 
     private final FollowerInfo follower;
 
-    /** The index of the entry that was sent last in pieces. */
+    /** The index of the entry most recently sent in chunks. */
     private long index;
 
-    /** Where that entry's next piece begins; 0 where no entry is under way. Read by other threads, too. */
+    /** The offset of the next chunk, or 0 if no entry is partly sent. Also read by other threads. */
     private volatile int offset;
 
-    /** What the follower's next index is as long as the engine does not go back. */
+    /** The expected next index of the follower. A different value means that Ratis has rewound it. */
     private long nextIndex;
 
     PieceByPiece(FollowerInfo follower) {
@@ -40,12 +44,14 @@ final class PieceByPiece {
         return recipient.equals(replica) || recipient.equals(replica.concat(IN_PIECES));
     }
 
-    /** Whether an entry is under way. Safe for use by any thread. */
+    /** Returns whether an entry is partly sent. Thread-safe. */
     boolean isUnderWay() {
         return offset > 0;
     }
 
-    /** To be called before the engine looks what to send next. */
+    /**
+     * Points the follower's next index back at the partly sent entry. Call this before Ratis builds the next request.
+     */
     void goOn() {
         if (isUnderWay()) {
             if (follower.getNextIndex() == nextIndex) {
@@ -58,9 +64,10 @@ final class PieceByPiece {
     }
 
     /**
-     * What is sent of entries that the engine has read from its log.
+     * Returns the request to send: either the entries before the first large entry, or the next chunk of that large
+     * entry.
      *
-     * @param logged has one entry at least
+     * @param logged the request that Ratis built from its log, with at least one entry
      */
     AppendEntriesRequestProto next(AppendEntriesRequestProto logged, LargeContents contents) throws IOException {
         List<LogEntryProto> entries = logged.getEntriesList();

@@ -3,22 +3,22 @@ package io.mq.ejb.ratisfixes;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** How much a replica's log has taken that was not applied since. Confined to one thread at a time. */
+/** Tracks the size of the entries that a follower has appended but not yet applied. Not thread-safe. */
 final class UnappliedEntries {
 
-    /** The size of each request, by its last index. */
+    /** The size in bytes of each append request, keyed by the request's last index. */
     private final NavigableMap<Long, Long> bytesByLast = new TreeMap<>();
 
     private long bytes;
 
-    /** Says that the log has taken these entries, instead of what it had from the first of them on. */
+    /** Records an append. It replaces any earlier entries from index {@code first} on. */
     void took(long first, long last, long size) {
         forget(bytesByLast.tailMap(first, true));
         bytesByLast.put(last, size);
         bytes += size;
     }
 
-    /** @param applied the last index that was applied */
+    /** Returns the size in bytes of the appends that extend beyond the applied index. */
     long bytesBehind(long applied) {
         forget(bytesByLast.headMap(applied, true));
         return bytes;

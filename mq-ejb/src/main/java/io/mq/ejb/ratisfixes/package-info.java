@@ -1,6 +1,5 @@
 /**
- * What Apache Ratis 3.2.2 needs mended, each with its reason. Ratis loads these classes by their names and by its own class
- * loader, which is that of the EAR's libraries and does not see this module's: so they are packed into a library of their
- * own.
+ * Workarounds for problems in Apache Ratis 3.2.2. Ratis loads these classes by name through the class loader of the
+ * EAR's libraries, which cannot see this module. They are therefore packaged as a separate library.
  */
 package io.mq.ejb.ratisfixes;

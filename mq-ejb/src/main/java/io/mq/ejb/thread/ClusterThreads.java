@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** How the threads of a cluster's node begin and end. */
+/** Creates and stops the thread pools of a cluster node. */
 public final class ClusterThreads {
 
     private static final long IDLE_SECONDS = 10;
@@ -28,7 +28,9 @@ public final class ClusterThreads {
         };
     }
 
-    /** An executor that ends threads which have nothing to do, and rejects tasks while too many wait. */
+    /**
+     * Creates a bounded executor. Idle threads exit, and tasks are rejected while {@code waitingMax} tasks are queued.
+     */
     public static ExecutorService few(String name, int threads, int waitingMax) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), named(name));
@@ -37,9 +39,9 @@ public final class ClusterThreads {
     }
 
     /**
-     * Has something worked out.
+     * Runs a task on the executor and returns a future for its result.
      *
-     * @param refusal what the answer fails with where the executor takes no more
+     * @param refusal supplies the exception that fails the future if the executor rejects the task
      */
     public static <T> CompletableFuture<T> call(Executor executor, Callable<T> task, Supplier<Exception> refusal) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -57,7 +59,10 @@ public final class ClusterThreads {
         return answer;
     }
 
-    /** Lets what is running end, for so long, without interrupting it: it may be writing to a file. */
+    /**
+     * Shuts down the executor and waits for its tasks, up to the timeout. Tasks are not interrupted, because they may
+     * be writing to a file.
+     */
     public static void stop(ExecutorService executor, long seconds) {
         executor.shutdown();
         try {

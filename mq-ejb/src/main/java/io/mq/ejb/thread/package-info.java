@@ -1,2 +1,2 @@
-/** The threads of a node in a cluster, for its log, its channel and its decisions alike. */
+/** Thread pool helpers shared by the Ratis, JGroups and cluster maintenance code. */
 package io.mq.ejb.thread;
