@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the archive of parsed and verified classes that halves the start of a command. The launcher calls it. */
+/** Builds the class data sharing (CDS) archive that halves a command's startup time. The launcher runs this class. */
 public final class ClassArchive {
 
-    /** Each step takes a few seconds on an idle machine. */
+    /** The timeout for each JVM run. A run takes a few seconds on an idle machine. */
     private static final long STEP_SECONDS_MAX = 120;
 
     private ClassArchive() {}
 
-    /** @param arguments the file to write */
+    /** Writes the archive to the path given as the first argument. */
     public static void main(String[] arguments) throws InterruptedException {
         try {
             make(Path.of(arguments[0]).toAbsolutePath());
@@ -27,7 +27,9 @@ public final class ClassArchive {
         }
     }
 
-    /** It is a static archive, because a dynamic one leaves out classes that are as old as picocli's. */
+    /**
+     * Builds a static archive, because a dynamic archive omits classes with old bytecode versions, such as picocli's.
+     */
     private static void make(Path archive) throws IOException, InterruptedException {
         if (!Files.isDirectory(archive.getParent())) {
             Files.createDirectories(archive.getParent());

@@ -17,23 +17,26 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
-/** Answers the completion scripts. The label of an option or argument says what may stand there. */
+/**
+ * Computes candidates for the shell completion scripts. The label of an option or argument, such as {@code TOPIC},
+ * determines which values are offered.
+ */
 final class Completer {
 
-    /** The scripts take this for "complete the name of a file yourself". */
+    /** A special candidate that makes the completion script complete a file name itself. */
     private static final String FILES = ":files";
 
-    /** The shell hangs while the node is asked. */
+    /** The request timeout. It is short because the user's shell blocks during the request. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final Shell shell;
     private final List<String> before;
     private final String begun;
 
-    /** The options among {@link #before} that say which node is meant. */
+    /** The global options typed so far, such as {@code --server}. They select the node to query. */
     private final List<String> common = new ArrayList<>();
 
-    /** @param words those behind {@code mq}, up to the one at the cursor, which may be empty */
+    /** @param words the words after {@code mq}, up to and including the possibly empty word at the cursor */
     Completer(Shell shell, List<String> words) {
         this.shell = shell;
         this.before = words.subList(0, Math.max(0, words.size() - 1));
@@ -42,7 +45,7 @@ final class Completer {
 
     List<String> candidates() {
         try {
-            // A shell would put anything else on the command line unquoted.
+            // Drop candidates with special characters, because the shell would insert them unquoted.
             return all().stream()
                     .filter(word -> word.equals(FILES) || (word.startsWith(begun) && word.matches("[\\p{L}\\d_.@=-]+")))
                     .toList();

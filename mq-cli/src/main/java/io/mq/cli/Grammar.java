@@ -28,10 +28,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ScopeType;
 
-/** The tree of all commands. */
+/** Builds the picocli command tree. */
 final class Grammar {
 
-    /** Help lists them in this order. */
+    /** The top-level commands, in the order that the help lists them. */
     private static final List<Class<?>> NOUNS = List.of(
             StatusCommand.class,
             PublishCommand.class,
@@ -48,7 +48,10 @@ final class Grammar {
             ContextCommand.class,
             CompletionCommand.class);
 
-    /** The launcher runs these itself, and names those that it has in {@code mq.launcher}. */
+    /**
+     * Descriptions of the commands that the launcher script runs itself. The launcher lists the available ones in the
+     * system property {@code mq.launcher}.
+     */
     private static final Map<String, String> LAUNCHED = Map.of(
             "server", "Start a node.",
             "secure", "Switch TLS and sign-in on for a data directory.",
@@ -62,7 +65,10 @@ final class Grammar {
 
     private Grammar() {}
 
-    /** Where the words begin with a noun, the tree has no other: reading their annotations would double the start. */
+    /**
+     * Builds the command tree. If the first word names a top-level command, only that command is added, because reading
+     * the annotations of all commands would double the startup time.
+     */
     static CommandLine of(Call call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
         root.usageMessage().description("Work with a message queue: one node, or a cluster through any of its nodes.");
@@ -86,7 +92,7 @@ final class Grammar {
                     .forEach(name -> commands.addSubcommand(name, launched(name)));
         }
         Values.register(commands, shell);
-        // A payload such as "@alice" or "${HOME}" is meant as it is.
+        // Payloads such as "@alice" or "${HOME}" must be taken literally.
         return commands.setExpandAtFiles(false).setInterpolateVariables(false);
     }
 
@@ -105,7 +111,7 @@ final class Grammar {
         return command.userObject() == null;
     }
 
-    /** Each once, whatever aliases it has, and the everyday verbs first. */
+    /** Returns the subcommands without duplicates for aliases, with the most common ones first. */
     static List<CommandSpec> below(CommandSpec command) {
         return command.subcommands().values().stream()
                 .distinct()

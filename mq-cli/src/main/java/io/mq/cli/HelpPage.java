@@ -13,7 +13,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** What {@code --help} prints. Its examples come from the reference page, all of whose examples are tests. */
+/**
+ * Renders the {@code --help} output. The examples come from the reference page cli.md, whose examples are all tested.
+ */
 final class HelpPage {
 
     private static final int EXAMPLES = 3;
@@ -59,7 +61,7 @@ final class HelpPage {
         return text.toString();
     }
 
-    /** A verb that has fewer of its own gets those of its noun. */
+    /** Returns examples for a command. If the command has too few, examples of its parent command fill the list. */
     static List<String> examples(CommandSpec command) {
         List<String> all = Resources.text("cli.md")
                 .lines()
@@ -73,7 +75,7 @@ final class HelpPage {
                 .toList();
     }
 
-    /** Verbs that are classes of their own can be called without their noun. */
+    /** Returns the shortest way to invoke a command, such as {@code mq publish} for {@code mq message publish}. */
     static String shortForm(CommandSpec command) {
         return command.userObject() instanceof Runnable ? "mq " + command.name() : command.qualifiedName();
     }
@@ -91,7 +93,7 @@ final class HelpPage {
                 .toString();
     }
 
-    /** Each long name has a line, with its short forms behind it. */
+    /** Formats an option with one line per long name, each followed by its short names. */
     private static String row(OptionSpec option) {
         String value = option.arity().min() > 0 ? "=" + option.paramLabel() : "";
         String names = Stream.of(option.names())

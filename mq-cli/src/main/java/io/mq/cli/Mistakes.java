@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Says in one line what is wrong with a call, and what was probably meant. */
+/** Turns usage errors into one-line messages that suggest what the user probably meant. */
 final class Mistakes {
 
     private static final String QUEUE =
@@ -29,10 +29,15 @@ final class Mistakes {
     private static final String ACKS = "--queue makes a group whose workers take and acknowledge single messages";
     private static final String SUBJECTS = "a topic has one name; a group chooses among its messages with --filter";
 
-    /** How rabbitmqadmin names things. No topic or group has such a name. */
+    /**
+     * Matches rabbitmqadmin-style arguments such as {@code name=orders}, which are never valid topic or group names.
+     */
     private static final Pattern ASSIGNED = Pattern.compile("(?:name|queue|exchange|routing_key)=(.*)");
 
-    /** Words of kcat, Kafka's tools, nats and rabbitmqadmin for which mq has another way; some hold for one verb. */
+    /**
+     * Hints for users who type options or commands of kcat, Kafka's tools, nats or rabbitmqadmin. A key such as
+     * {@code "seek --group"} applies to one subcommand only.
+     */
     private static final Map<String, String> FOREIGN = Map.ofEntries(
             Map.entry("-P", "'mq publish TOPIC' publishes"),
             Map.entry("-C", "'mq consume TOPIC' consumes"),
@@ -89,7 +94,10 @@ final class Mistakes {
 
     private Mistakes() {}
 
-    /** Refuses what picocli has let pass: wrong words beside {@code --help}, and the launcher's commands. */
+    /**
+     * Rejects usage errors that picocli accepts, such as unknown words next to {@code --help}, or a launcher command
+     * that is not the first word.
+     */
     static void check(CommandSpec command) {
         if (Grammar.isLaunched(command)) {
             throw ExitException.wrongCall(
@@ -116,7 +124,7 @@ final class Mistakes {
                 unmatched(command).orElse(e.getMessage() + (e.getValue() == null ? "; " + usage(command) : "")));
     }
 
-    /** Of the first word that nothing has taken, since other mistakes tend to follow from it. */
+    /** Returns an error message for the first unrecognized word, which is usually the cause of any other errors. */
     private static Optional<String> unmatched(CommandSpec command) {
         return Optional.ofNullable(command.parent())
                 .flatMap(Mistakes::unmatched)
@@ -127,7 +135,7 @@ final class Mistakes {
 
     private static String unknown(CommandSpec command, String word) {
         if (word.startsWith("-")) {
-            // Its value may be a secret.
+            // Do not echo the option's value, because it may be a secret.
             String option = word.replaceFirst("(?s)=.*", "");
             String advice =
                     FOREIGN.getOrDefault(option, Spelling.advice(option, Grammar.longOptions(command), help(command)));
@@ -138,7 +146,7 @@ final class Mistakes {
                             FOREIGN.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
-            // nats names a stream before each consumer.
+            // Users of nats tend to add a topic here, because its consumer commands take a stream name first.
             boolean isOfGroup = command.parent().userObject() instanceof GroupCommand
                     && command.positionalParameters().size() == 1;
             return "'%s' is a word too many%s; %s"

@@ -15,19 +15,22 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The command line's entry. */
+/** The entry point of the {@code mq} command-line tool. */
 public final class Mq {
 
-    /** After a signal, whoever reads the output has so long to take the rest. */
+    /** How long to wait after a signal for the reader of standard output to consume the remaining output. */
     private static final Duration OUTPUT_GRACE = Duration.ofSeconds(2);
 
-    /** This is longer than a running program, and the settling of its message, may take after a signal. */
+    /**
+     * How long to wait after a signal for the command to end. It exceeds the time allowed for a running {@code --exec}
+     * program to finish and for its message to be settled.
+     */
     private static final Duration STOP_GRACE = Duration.ofSeconds(25);
 
     private Mq() {}
 
     public static void main(String[] arguments) {
-        // Picocli would load these types, and Groovy, in case that an option has one of them.
+        // Stop picocli from loading java.sql, java.time and Groovy classes for features that mq does not use.
         System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
         System.setProperty("picocli.disable.closures", "true");
         Shell shell = Shell.ofProcess();
@@ -39,7 +42,7 @@ public final class Mq {
         } finally {
             ended.countDown();
         }
-        // After a signal, the virtual machine ends with 128 and its number.
+        // After a signal, the JVM exits by itself with status 128 plus the signal number.
         if (!shell.stop().isRequested()) {
             System.exit(status);
         }
@@ -71,7 +74,7 @@ public final class Mq {
         }
     }
 
-    /** Runs one command, and returns its exit status. */
+    /** Runs one command and returns its exit status. */
     public static int run(Shell shell, List<String> words) {
         try {
             execute(shell, words);
@@ -92,7 +95,7 @@ public final class Mq {
         try {
             shell.out().flush();
         } catch (ExitException e) {
-            // The first failure is the one to tell.
+            // Ignored, because the caller reports the original failure.
         }
     }
 
@@ -110,7 +113,7 @@ public final class Mq {
     }
 
     private static void dispatch(Shell shell, List<String> words) {
-        // Java puts this in the place of bytes that the locale has no character for.
+        // Java substitutes U+FFFD for argument bytes that it cannot decode in the current locale.
         if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
             throw ExitException.wrongCall(
                     "an argument is not text in this locale; set LC_ALL=C.UTF-8, or give it on standard input");

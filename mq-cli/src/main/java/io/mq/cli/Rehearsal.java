@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 
-/** Runs everyday commands against stand-ins of its own, so that {@link ClassArchive} learns which classes they load. */
+/**
+ * Runs common commands against dummy in-process servers, so that {@link ClassArchive} can record which classes they
+ * load.
+ */
 final class Rehearsal {
 
     private static final List<String> COMMANDS = List.of(
@@ -40,7 +43,7 @@ final class Rehearsal {
 
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        // It has no services, and so refuses each call once the connection is made.
+        // This server has no services, so it accepts connections but rejects every call.
         Server grpc = NettyServerBuilder.forAddress(anyPort).build().start();
         byte[] answer = Json.of("grpc", "127.0.0.1:" + grpc.getPort())
                 .with("topics", List.of(Json.of("name", "t").with("publishedPerSecond", 0.5)))

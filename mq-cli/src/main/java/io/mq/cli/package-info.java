@@ -1,2 +1,2 @@
-/** The command line {@code mq}: its entry, its help, and what it answers to wrong words. */
+/** The {@code mq} command-line tool: entry point, help, shell completion and usage errors. */
 package io.mq.cli;

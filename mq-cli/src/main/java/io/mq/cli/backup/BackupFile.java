@@ -25,16 +25,17 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The file of a backup: lines of JSON in gzip.
+ * Reads and writes a backup file, which is a gzip stream with one JSON object per line.
  *
  * <table>
  * <caption>Lines</caption>
- * <tr><td>first<td>{@code mqBackup} (the format's number), {@code topic}, {@code partitions}, {@code savedAt},
- *     {@code config}, and {@code groups} with {@code name}, {@code settings} and {@code partitions}
- * <tr><td>others<td>a message as {@code mq consume --json} prints it; those of a partition are in order
+ * <tr><td>first<td>{@code mqBackup} (the format version), {@code topic}, {@code partitions}, {@code savedAt},
+ * {@code config}, and {@code groups} with {@code name}, {@code settings} and {@code partitions}
+ * <tr><td>others<td>one message as {@code mq consume --json} prints it, in offset order within each partition
  * </table>
  *
- * <p>A file gets its name when it is whole and on the disk. One that is cut or changed later fails gzip's checksum.
+ * <p>The file is written under a temporary name, fsynced and then renamed. Gzip's checksum detects later truncation or
+ * corruption.
  */
 public final class BackupFile {
 
@@ -50,11 +51,11 @@ public final class BackupFile {
         this.stop = stop;
     }
 
-    /** Replaces the file with what {@code source} gives the sink, or leaves it as it is. */
+    /** Replaces the file atomically with the header and the messages that {@code source} writes to the sink. */
     void write(Json head, Consumer<Sink> source) {
         stop.watch();
         try {
-            // Only its owner may read a temporary file.
+            // Temporary files are created readable by their owner only, so the partial backup is private.
             Path part = Files.createTempFile(path.toAbsolutePath().getParent(), "mq-backup", ".part");
             try {
                 try (OutputStream file = Files.newOutputStream(part);
@@ -83,7 +84,7 @@ public final class BackupFile {
         }
     }
 
-    /** Reads all of it, and returns its first line with the number of {@code messages}. */
+    /** Validates the whole file and returns its header, with the message count added as {@code messages}. */
     public Json check() {
         return read((message, line) -> {});
     }

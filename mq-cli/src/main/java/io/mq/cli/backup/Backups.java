@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Saves and restores a topic while the node runs, with nothing but its public API. */
+/** Saves and restores a topic on a running node, using only the node's public API. */
 public final class Backups {
 
     private final RestClient rest;
@@ -25,9 +25,9 @@ public final class Backups {
         this.shell = shell;
     }
 
-    /** @return how many messages were saved */
+    /** Saves a topic to the file and returns the number of messages saved. */
     public long save(String name, BackupFile file, boolean skipsDamaged) {
-        // The groups are read first, so that none is ahead of the saved messages.
+        // Read the groups first, so that no saved committed offset is beyond the saved messages.
         List<Json> groups = SavedGroups.describe(rest, name);
         Json topic = rest.get(Route.of("topics", name));
         Json head = Json.of("topic", name)
@@ -58,9 +58,9 @@ public final class Backups {
     }
 
     /**
-     * Makes a new topic of a backup, and deletes that again where it cannot be finished.
+     * Restores a backup into a new topic. If the restore fails, the new topic is deleted.
      *
-     * @param head what {@link BackupFile#check} has returned
+     * @param head the header returned by {@link BackupFile#check}
      */
     public void restore(BackupFile file, Json head, String name, boolean withGroups) {
         Route topic = Route.of("topics", name);
@@ -84,7 +84,7 @@ public final class Backups {
                         progress.show(line - 1, line - 1, total);
                     }));
             groups.restore(rest, name);
-            // The settings come last, because older messages may be larger than they now allow.
+            // Apply the topic settings last, because older messages may exceed the current size limit.
             rest.send("PATCH", topic, Json.of("config", head.object("config")));
         } catch (ExitException e) {
             throw e.leaving(undo(topic, name));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The groups of a saved topic. A restored partition counts from 0 without gaps, so a group's new offset is the number
- * of saved messages before its old one.
+ * Saves and restores the consumer groups of a topic. Restored messages are renumbered from 0 without gaps, so a group's
+ * new offset is the number of saved messages below its old offset.
  */
 final class SavedGroups {
 
@@ -40,14 +40,14 @@ final class SavedGroups {
         }
     }
 
-    /** The node's descriptions of the groups of a topic that the caller may see. */
+    /** Fetches the descriptions of the topic's groups that the caller is authorized to see. */
     static List<Json> describe(RestClient rest, String topic) {
         return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
                 .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
                 .toList();
     }
 
-    /** What a backup keeps of them. */
+    /** Reduces group descriptions to the fields that a backup stores: name, settings and committed offsets. */
     static List<Json> asSaved(List<Json> descriptions, String topic) {
         return descriptions.stream()
                 .map(group -> Json.of("name", group.text("group"))
@@ -56,7 +56,7 @@ final class SavedGroups {
                 .toList();
     }
 
-    /** How many messages of the topic are dead in these groups. */
+    /** Returns the total number of dead letters that the given groups have in the topic. */
     static long dead(List<Json> descriptions, String topic) {
         return descriptions.stream()
                 .flatMap(group -> group.objects("topics").stream())
@@ -81,7 +81,10 @@ final class SavedGroups {
         }
     }
 
-    /** A group that is there keeps its settings, since they hold for its other topics, too. */
+    /**
+     * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because they
+     * also apply to its other topics.
+     */
     void restore(RestClient rest, String topic) {
         for (Json group : groups) {
             Route route = Route.of("groups", group.text("name"));

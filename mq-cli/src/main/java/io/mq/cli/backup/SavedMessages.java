@@ -18,10 +18,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Reads a topic for a backup. Each partition begins with the unsettled messages that queue groups keep beyond retention. */
+/**
+ * Reads a topic's messages for a backup. For each partition it first reads the kept messages (unsettled messages that
+ * queue groups keep beyond retention) and then the log.
+ */
 final class SavedMessages {
 
-    /** The most that the API allows. */
+    /** The largest page size that the REST API allows. */
     private static final int FETCH_MESSAGES_MAX = 1000;
 
     private final RestClient rest;
@@ -31,15 +34,15 @@ final class SavedMessages {
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
-    /** The end offsets of the partitions whose kept messages have not been read yet. */
+    /** End offsets by partition, for the partitions whose kept messages have not been read yet. */
     private final Map<Integer, Long> unvisited = new LinkedHashMap<>();
 
     private long saved;
     private long savedBeforeStart;
 
     /**
-     * @param topic the node's description of it
-     * @param onDamage is told which messages are damaged; they are left out unless it throws
+     * @param topic the topic description returned by the node
+     * @param onDamage receives a description of each corrupt offset range; the range is skipped unless it throws
      */
     SavedMessages(RestClient rest, Json topic, Progress progress, Consumer<String> onDamage) {
         this.rest = rest;
@@ -54,7 +57,8 @@ final class SavedMessages {
     }
 
     void readInto(Sink file, Stop stop) {
-        // Kept messages are read once the log's first message is known, because retention may move on until then.
+        // Read a partition's kept messages only after its first log message has arrived. Until then, retention may
+        // still advance the start of the log.
         Sink log = message -> {
             if (unvisited.remove(message.partition()) != null) {
                 readKept(message.partition(), message.offset(), file, stop);
@@ -65,7 +69,8 @@ final class SavedMessages {
         try {
             new LogReader(Reading.whole(topic.text("name")), log, stop).read(rest, topic);
         } catch (DamageException e) {
-            // Damage ends a stream, whereas a fetch names the damaged offsets and can go on after them.
+            // Corruption ends a gRPC stream. Fall back to REST fetches, which report the corrupt offsets and can resume
+            // after them.
             for (Json partition : topic.objects("partitions")) {
                 int number = (int) partition.number("partition");
                 Route route = messagesOf(number).with("max", FETCH_MESSAGES_MAX);
@@ -83,7 +88,7 @@ final class SavedMessages {
         fetch(messagesOf(partition).below("kept"), partition, 0L, toExclusive, message -> save(message, file), stop);
     }
 
-    /** @param fromInclusive null for the oldest message */
+    /** @param fromInclusive the first offset to read, or null to start at the oldest message */
     private void fetch(Route route, int partition, Long fromInclusive, long toExclusive, Sink sink, Stop stop) {
         for (Long next = fromInclusive; next == null || next < toExclusive; ) {
             stop.check();
@@ -122,7 +127,7 @@ final class SavedMessages {
         return saved;
     }
 
-    /** Messages that the topic had when it was described, and that were not delivered. */
+    /** Returns how many of the expected messages could not be read, for example because they had expired. */
     long missing() {
         return Math.max(0, expected() - saved);
     }

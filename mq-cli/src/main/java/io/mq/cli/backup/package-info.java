@@ -1,2 +1,2 @@
-/** A topic in a file. */
+/** Backup of a topic to a file, and restore from that file. */
 package io.mq.cli.backup;

@@ -80,7 +80,7 @@ public record AccessCommand(Call call) {
         call.relay("POST", Route.of("access", "rules"), rule);
     }
 
-    /** A name alone is a user's. */
+    /** Parses {@code role:NAME} or {@code user:NAME}. A name without a prefix means a user. */
     private static Json who(String subject) {
         boolean isRole = subject.startsWith(ROLE);
         return Json.of(
@@ -88,7 +88,7 @@ public record AccessCommand(Call call) {
                 isRole || subject.startsWith(USER) ? subject.substring(ROLE.length()) : subject);
     }
 
-    /** A name alone is a topic's. */
+    /** Adds the prefix {@code topic:} to a resource name that has no type. */
     private static String resource(String text) {
         return text.contains(":") || text.equals("cluster") ? text : "topic:" + text;
     }

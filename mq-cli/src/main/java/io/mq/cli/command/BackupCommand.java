@@ -28,7 +28,7 @@ public record BackupCommand(Call call) {
             @Option(names = "--skip-damaged", description = "Leave out damaged messages, and name them.")
                     boolean skipsDamaged) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            // The new file takes the place of whatever has its name, even of a device or a link to one.
+            // Saving renames a new file to this path, which would replace even a device or a symbolic link.
             Values.require(
                     Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a plain file; name one");
             if (!call.isSure()) {

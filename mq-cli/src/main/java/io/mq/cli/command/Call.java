@@ -15,10 +15,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** One call of {@code mq}: the options that all commands have, and what they lead to. */
+/**
+ * One invocation of {@code mq}. Holds the global options and gives commands the REST client, output formatting and
+ * confirmation prompts.
+ */
 public final class Call {
 
-    /** Longer than the longest operation waits for the nodes. */
+    /** The request timeout. It exceeds the longest time that a server-side operation waits for other nodes. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Shell shell;
@@ -68,7 +71,7 @@ public final class Call {
         return rest;
     }
 
-    /** Prints data, as JSON or for people. */
+    /** Prints the data as JSON if {@code --json} is set, and as a human-readable report otherwise. */
     void show(Json data, Consumer<Report> forPeople) {
         if (isJson) {
             shell.out().json(data);
@@ -77,7 +80,7 @@ public final class Call {
         }
     }
 
-    /** @param whereEmpty names the next command */
+    /** @param whereEmpty the message to show if there are no rows, usually with a suggested next command */
     void list(String name, List<Json> rows, String whereEmpty, String... columns) {
         show(Json.of(name, rows), report -> report.table(rows, columns));
         if (rows.isEmpty() && !isJson) {
@@ -85,12 +88,14 @@ public final class Call {
         }
     }
 
-    /** Tells of a change. The words are no data, so they stay off the output. */
+    /**
+     * Reports a completed change, as JSON or as a message. The message goes to standard error because it is not data.
+     */
     void done(Json result, String words) {
         show(result, report -> shell.note(words));
     }
 
-    /** Prints the node's own table, or its JSON. */
+    /** Sends a request and prints the response as the node formatted it, either as a text table or as JSON. */
     void relay(String method, Route route, Json body) {
         String answer = rest().verbatim(method, route, body, isJson);
         if (!answer.isEmpty()) {
@@ -98,7 +103,10 @@ public final class Call {
         }
     }
 
-    /** Asks before something is lost. Where nobody is asked, it still names a node that the command line does not. */
+    /**
+     * Prompts for confirmation of a destructive action. If there is no prompt ({@code --yes} or no terminal), it still
+     * prints the target node when a context or an environment variable selected that node.
+     */
     void confirm(String deed) {
         Optional<String> redirection = target.redirection();
         String what = deed + " at " + rest().target().server()
@@ -112,14 +120,17 @@ public final class Call {
         }
     }
 
-    /** For what needs no question as long as the user can see which node is meant. */
+    /**
+     * Prompts for confirmation only if a context or an environment variable selected the node, because the user may
+     * then not realize which node is affected.
+     */
     void confirmTarget(String deed) {
         if (target.redirection().isPresent()) {
             confirm(deed);
         }
     }
 
-    /** The topic that is given, or else the only one of the group. */
+    /** Returns the given topic or, if it is null, the only topic that the group reads. */
     String topicOf(String group, String given) {
         if (given != null) {
             return given;

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
                 + " have the message come again. Elsewhere, the first failure ends mq.")
 public final class ConsumeCommand implements Runnable {
 
-    /** Each takes a thread and a process. */
+    /** The upper limit of {@code --concurrency}. Each running command needs a thread and a process. */
     private static final int CONCURRENCY_MAX = 1000;
 
     private final Call call;
@@ -97,7 +97,10 @@ public final class ConsumeCommand implements Runnable {
         this.call = call;
     }
 
-    /** This is kcat's name for it, which {@code tail} cannot share. */
+    /**
+     * Accepts kcat's {@code -f}. It is not in the shared print options because {@code tail} uses {@code -f} for
+     * {@code --follow}.
+     */
     @Option(names = "-f", paramLabel = "TEXT", description = "Short for --format.")
     void setFormat(String text) {
         if (text != null) {

@@ -260,7 +260,8 @@ public record DeadLettersCommand(Call call) {
             throw ExitException.failed(whyNotAll(route, choice.places, state) + "; nothing was discarded");
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
-        // The node refuses where some have died or were redriven while the user thought it over.
+        // Send the confirmed count, so that the node rejects the request if the number of matching messages changed
+        // while the prompt was open.
         Json result = call.rest()
                 .send("POST", route.below("discard"), order.with("dryRun", null).with("expected", count));
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");

@@ -72,7 +72,7 @@ public record GroupCommand(Call call) {
         @Option(names = "--prefetch", paramLabel = "N", description = "Unsettled messages that a Subscribe holds.")
         private Integer prefetch;
 
-        /** A node makes a new group a queue group for any setting that only those have. */
+        /** Returns whether any queue-only setting is given. The node creates a queue group in that case. */
         boolean isForQueue() {
             return !toJson().with("filter", null).with("topics", null).names().isEmpty();
         }
@@ -188,7 +188,8 @@ public record GroupCommand(Call call) {
             description = "Set a group up before its first member comes.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         Route group = Route.of("groups", name);
-        // The same request would turn a log group that is there into a queue group, for good.
+        // Check the group type first, because the PUT would irreversibly convert an existing log group to a queue
+        // group.
         call.rest().find(group).ifPresent(known -> requireKind(name, known, settings.isForQueue()));
         call.done(call.rest().send("PUT", group, settings.toJson()), "Group '" + name + "' is set up.");
     }
@@ -214,7 +215,7 @@ public record GroupCommand(Call call) {
     void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
         Values.require(!settings.toJson().names().isEmpty(), "say what is to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
-        // The change alone would make a new group of a mistyped name.
+        // Check that the group exists, because the PATCH would create a new group for a mistyped name.
         call.rest().get(group);
         call.done(call.rest().send("PATCH", group, settings.toJson()), "Changed group '" + name + "'.");
     }
@@ -244,7 +245,7 @@ public record GroupCommand(Call call) {
                             description = "Default: all.")
                     Integer partition,
             @Option(names = "--dry-run", description = "Only show what would be done.") boolean isDryRun) {
-        // The seek alone would make a new group of a mistyped name.
+        // Check that the group exists, because the seek would create a new group for a mistyped name.
         call.rest().get(Route.of("groups", name));
         Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
         if (topic == null && partition == null && to.offset().isEmpty()) {
@@ -283,7 +284,9 @@ public record GroupCommand(Call call) {
         tell(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
     }
 
-    /** Fails where the node has left some as they were. */
+    /**
+     * Reports how many messages were changed, and fails the command if the node left any requested message unchanged.
+     */
     private void tell(Json result, String deed, Named named, String others) {
         long changed = result.number("changed");
         call.done(result, deed + " " + Units.count(changed, "message") + ".");

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which topics or groups are listed, and in which order. */
+/** The filter and sort options of the commands that list topics or groups. */
 final class ListOptions {
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only those whose names begin so.")
@@ -32,7 +32,7 @@ final class ListOptions {
                 .with("sort", sort == null ? null : member(sort));
     }
 
-    /** LAG_SECONDS of the table is lagSeconds. */
+    /** Converts a column heading to its JSON member name, for example LAG_SECONDS to lagSeconds. */
     private static String member(String column) {
         return column.matches("[a-z][a-zA-Z]*")
                 ? column

@@ -9,7 +9,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which messages a search or a tail is about. */
+/** The options that select messages for {@code mq message search} and {@code mq tail}. */
 final class MatchOptions {
 
     @Parameters(index = "0", paramLabel = "TOPIC")

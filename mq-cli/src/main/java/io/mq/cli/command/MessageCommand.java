@@ -27,7 +27,10 @@ import picocli.CommandLine.Parameters;
         subcommands = {PublishCommand.class, ConsumeCommand.class, TailCommand.class})
 public record MessageCommand(Call call) {
 
-    /** Somebody who asks for one message gets more of it than a stream shows. */
+    /**
+     * The most payload bytes that {@code get} shows on a terminal. The limit is higher than for {@code consume},
+     * because only one message is shown.
+     */
     private static final int SHOWN_BYTES_MAX = 64 << 10;
 
     @Command(

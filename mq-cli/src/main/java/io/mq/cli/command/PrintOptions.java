@@ -4,7 +4,7 @@ import io.mq.cli.message.PrintSink;
 import io.mq.cli.message.Sink;
 import picocli.CommandLine.Option;
 
-/** How messages are printed one after the other. */
+/** The options that set the output format of consumed messages. */
 final class PrintOptions {
 
     @Option(

@@ -140,7 +140,7 @@ public final class PublishCommand implements Runnable {
 
     private void publishInput(DraftFormat format) throws IOException {
         Shell shell = call.shell();
-        // A wrong name is told before anything is typed, or taken out of a pipe.
+        // Check that the topic exists before the user types any input or any data is consumed from a pipe.
         call.rest().get(Route.of("topics", topic));
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();
@@ -152,7 +152,8 @@ public final class PublishCommand implements Runnable {
             if (isWhole) {
                 publishOne(format.parse(new Lines(in, "the input", shell.stop()).rest()));
             } else if (delay != null || deliverAt != null) {
-                // Streams take no scheduled messages, and each has an id to tell.
+                // Publish scheduled messages one by one, because streams do not accept them and each has an ID to
+                // print.
                 Drafts.open(in, format, shell.stop()).forEach((draft, line) -> publishOne(draft));
             } else {
                 stream(Drafts.open(in, format, shell.stop()), isTyped);
@@ -160,7 +161,7 @@ public final class PublishCommand implements Runnable {
         }
     }
 
-    /** One request is through before a stream would be open. */
+    /** Publishes one message over REST, which is faster than opening a gRPC stream. */
     private void publishOne(Draft draft) {
         Json stored = call.rest()
                 .send(

@@ -3,7 +3,7 @@ package io.mq.cli.command;
 import io.mq.cli.node.Route;
 import picocli.CommandLine.Parameters;
 
-/** A queue group in one of its topics. */
+/** The arguments that identify a queue group and one of its topics. */
 final class QueueOptions {
 
     @Parameters(index = "0", paramLabel = "GROUP")
@@ -25,7 +25,7 @@ final class QueueOptions {
         return group;
     }
 
-    /** Known once {@link #route} has been asked. */
+    /** Returns the topic. Call {@link #route} first, which looks up the topic if the user omitted it. */
     String topic() {
         return topic;
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The types of options, beyond picocli's own. Their errors speak of the value, and not of Java. */
+/** Converters for option types. Their error messages describe the invalid value instead of a Java type. */
 public final class Values {
 
     private Values() {}
@@ -31,7 +31,7 @@ public final class Values {
 
     record Header(String name, String value) {
 
-        /** Takes kcat's {@code name=value} and curl's {@code name: value}. */
+        /** Parses kcat's {@code name=value} or curl's {@code name: value}. */
         static Header parse(String text) {
             String[] parts = text.split("=|: ?", 2);
             if (parts.length < 2 || parts[0].isEmpty()) {
@@ -40,7 +40,7 @@ public final class Values {
             return new Header(parts[0], parts[1]);
         }
 
-        /** @param headers null for none */
+        /** @param headers the parsed headers, or null if none were given */
         static Map<String, String> byName(List<Header> headers) {
             Map<String, String> values = new LinkedHashMap<>();
             for (Header header : headers == null ? List.<Header>of() : headers) {
@@ -52,7 +52,7 @@ public final class Values {
         }
     }
 
-    /** Holds for the commands that have been added so far. */
+    /** Registers the converters. Picocli applies them only to subcommands that have already been added. */
     public static void register(CommandLine commands, Shell shell) {
         commands.registerConverter(
                         Path.class, converter(text -> shell.directory().resolve(text)))
@@ -84,7 +84,7 @@ public final class Values {
         };
     }
 
-    /** For what options have to do with each other. */
+    /** Fails with a usage error unless the condition holds. Used to validate option values and combinations. */
     static void require(boolean condition, String otherwise) {
         if (!condition) {
             throw ExitException.wrongCall(otherwise);

@@ -1,2 +1,2 @@
-/** The nouns with their verbs and options. */
+/** The commands of {@code mq}, with their subcommands and options. */
 package io.mq.cli.command;

@@ -7,14 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a message says. Its arrays are shared, and nobody changes them. */
+/** The key, payload and headers of a message. The arrays are not copied and must not be modified. */
 @SuppressWarnings("ArrayRecordComponent")
 public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> headers) {
 
     /**
-     * Reads {@code key}, {@code payload} and {@code headers}.
+     * Reads the members {@code key}, {@code payload} and {@code headers} from a JSON object.
      *
-     * @throws IllegalArgumentException where they are not what they must be
+     * @throws IllegalArgumentException if a member is malformed
      */
     public static Content of(Json json, Encoding unlessNamed) {
         Encoding encoding = json.find("encoding").map(Encoding::named).orElse(unlessNamed);
@@ -27,7 +27,10 @@ public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> 
         return new Content(json.find("key").map(encoding::decode), encoding.decode(json.text("payload")), headers);
     }
 
-    /** Adds its members to an object: as text where key and payload are UTF-8, and else as base64. */
+    /**
+     * Adds key, payload and headers to a JSON object. Key and payload are written as text if both are valid UTF-8, and
+     * as base64 otherwise.
+     */
     public Json addTo(Json json) {
         Optional<String> payloadText = PlainText.decode(payload);
         Optional<String> keyText = key.flatMap(PlainText::decode);

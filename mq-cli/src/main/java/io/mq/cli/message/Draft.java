@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A message that is to be published.
+ * A message to be published.
  *
- * @param partition empty where the key decides, or partitions take turns
+ * @param partition the target partition, or empty to choose by key or round-robin
  */
 public record Draft(Content content, Optional<Integer> partition) {
 
-    /** As REST takes it. */
+    /** Returns the JSON body of a REST publish request. */
     public Json toRequest() {
         return content.addAsBase64To(Json.of("partition", partition.orElse(null)));
     }

@@ -12,14 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Makes messages of lines. A line that is none is an {@link IllegalArgumentException}.
+ * Parses input lines into messages. An invalid line causes an {@link IllegalArgumentException}.
  *
- * @param given the key, headers and partition of the options, which come before those of a line
- * @param keySeparator what stands between key and payload in a line
+ * @param given the key, headers and partition from command-line options, which override those in a line
+ * @param keySeparator the text that separates key and payload in a line
  */
 public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySeparator, boolean isJson) {
 
-    /** Those behind {@code partition} are what commands print about a message's past, and are passed over. */
+    /**
+     * The allowed JSON members. Those after {@code partition} are ignored; they are accepted so that the output of
+     * other commands can be republished.
+     */
     private static final List<String> MEMBERS = List.of(
             "payload",
             "key",
@@ -36,7 +39,7 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
 
     private static final String AS_THEY_ARE = "without --json, lines are published as they are";
 
-    /** Whether there are lines that are no message. */
+    /** Returns whether a line can be invalid in this format. Plain UTF-8 input accepts any line. */
     boolean isStrict() {
         return isJson || keySeparator.isPresent() || encoding != Encoding.UTF8;
     }
@@ -89,7 +92,10 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
                 given.partition().or(() -> wantedPartition(json)));
     }
 
-    /** Beside an offset, the partition says where the message was, in a topic that may have had more of them. */
+    /**
+     * Returns the partition that a JSON line requests. If the line also has an offset, the partition is ignored: it
+     * then refers to the source topic, which may have had more partitions.
+     */
     private static Optional<Integer> wantedPartition(Json json) {
         if (json.has("offset") || !json.has("partition")) {
             return Optional.empty();

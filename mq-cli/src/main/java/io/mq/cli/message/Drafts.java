@@ -9,7 +9,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.util.function.ObjLongConsumer;
 
-/** The messages in the lines of a file or pipe. Empty lines are none. */
+/** Reads messages from a file or pipe, one per line. Empty lines are skipped. */
 public final class Drafts {
 
     private final Lines lines;
@@ -22,7 +22,10 @@ public final class Drafts {
         this.bytes = bytes;
     }
 
-    /** A file is read through first, so that a bad line is found before anything is published. */
+    /**
+     * Opens the input. A regular file is validated first, so that an invalid line is found before anything is
+     * published.
+     */
     public static Drafts open(ReadableByteChannel in, DraftFormat format, Stop stop) throws IOException {
         long bytes = sizeOf(in);
         if (bytes > 0 && format.isStrict() && in instanceof SeekableByteChannel file) {
@@ -41,12 +44,12 @@ public final class Drafts {
         try {
             return in instanceof SeekableByteChannel file ? file.size() - file.position() : 0;
         } catch (IOException e) {
-            // Pipes and terminals have no position.
+            // Pipes and terminals are not seekable, so their size is unknown.
             return 0;
         }
     }
 
-    /** @param action is given each with the number of its line */
+    /** Calls the action with each message and its line number. */
     public void forEach(ObjLongConsumer<Draft> action) {
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             if (line.length > 0) {

@@ -7,21 +7,24 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Decides when {@code --exit} ends in a queue group, and says what it waits for until then. For one thread. */
+/**
+ * Decides when {@code consume --exit} has drained a queue group, and reports why the command is still waiting. Not
+ * thread-safe.
+ */
 final class DrainWatch {
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    /** Longer than the brake takes between two trials. */
+    /** How long to wait for a paused queue. It exceeds the interval between the circuit breaker's trial deliveries. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(12);
 
     private final String topic;
     private final Consumer<String> notes;
 
-    /** The last reason that was shown, without its numbers. */
+    /** The last reason shown to the user, with digits removed so that changing counts do not repeat the message. */
     private String shown = "";
 
-    /** How long this worker had been idle when the queue could last go on by itself. */
+    /** The worker's idle time at the last check at which the queue could still make progress without an operator. */
     private Duration idleWhenMoving = Duration.ZERO;
 
     DrainWatch(String topic, Consumer<String> notes) {
@@ -30,11 +33,12 @@ final class DrainWatch {
     }
 
     /**
-     * Parked messages, and those behind them, wait for a person and not for a worker.
+     * Returns whether no ready, leased or delayed messages remain. Parked messages and the messages that they block do
+     * not count, because they need an operator.
      *
-     * @param group as the node describes it
-     * @param idle for how long this worker has had no message
-     * @throws ExitException where messages are left behind a pause that no worker can end
+     * @param group the group description returned by the node
+     * @param idle how long this worker has been without a message
+     * @throws ExitException if messages remain but the queue is paused and no worker can resume it
      */
     boolean isDrained(Json group, Duration idle) {
         Optional<Json> queue = group.objects("topics").stream()

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 import java.util.Locale;
 
-/** How a key and a payload are written where only text can stand. */
+/** The text encoding of a key and payload in arguments, input lines and JSON. */
 public enum Encoding {
     UTF8,
     BASE64;

@@ -3,7 +3,9 @@ package io.mq.cli.message;
 import io.mq.cli.shell.ExitException;
 import io.mq.client.SettleException;
 
-/** The work on one message has failed. A queue group goes on with the others; a log cannot. */
+/**
+ * Thrown when processing one message fails. A queue worker continues with other messages, whereas a log consumer stops.
+ */
 final class FailedMessageException extends ExitException {
 
     private final String reason;

@@ -11,16 +11,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The ends that a topic's partitions had when a reading began. Counting offsets does not tell when they are reached:
- * expired and filtered messages never come, and other members read some. Silence does not either, since a node may be
- * slow. So when nothing comes, the node is asked whether anything is left.
+ * Detects when a consumer has reached the end offsets that the partitions had when it started.
+ *
+ * <p>Tracking received offsets is not enough, because expired and filtered messages never arrive and other group
+ * members read some partitions. A timeout is not enough either, because the node may be slow. So when a poll returns
+ * nothing, this class queries the node for remaining messages.
  */
 final class FinishLine {
 
     private final RestClient rest;
     private final Reading reading;
 
-    /** The end offsets of the partitions that are not finished. */
+    /** End offsets by partition, for the partitions that are not finished yet. */
     private final Map<Integer, Long> ends = new TreeMap<>();
 
     private final Map<Integer, Long> next = new HashMap<>();
@@ -40,7 +42,7 @@ final class FinishLine {
         return ends.isEmpty();
     }
 
-    /** Notes that a message has come, and says whether it lies before the line. */
+    /** Records a received message and returns whether its offset is below the partition's initial end offset. */
     boolean admits(int partition, long offset) {
         long end = ends.getOrDefault(partition, 0L);
         next.put(partition, offset + 1);
@@ -50,7 +52,10 @@ final class FinishLine {
         return offset < end;
     }
 
-    /** Finishes partitions from which nothing is to come, until it finds one that is worth waiting for. */
+    /**
+     * Queries the node and marks partitions with no remaining messages as finished. Stops at the first partition that
+     * still has messages.
+     */
     void askNode() {
         Json group = reading.group()
                 .flatMap(name -> rest.find(Route.of("groups", name)))

@@ -16,13 +16,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads a topic in order, alone or in a log group, which commits exactly what the sink has taken. */
+/**
+ * Reads a topic in order, standalone or as a member of a log group. In a group it commits exactly the messages that the
+ * sink has accepted.
+ */
 public final class LogReader {
 
-    /** A stop is noticed within this time. */
+    /** The poll timeout, which bounds how long a stop request goes unnoticed. */
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** The partition has moved or been sought; whoever has it now goes on from what the group says. */
+    /**
+     * Commit errors that are safe to ignore. The partition was reassigned or the group was moved by a seek, and the
+     * current owner resumes from the group's offset.
+     */
     private static final Set<String> OVERTAKEN = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
 
     private final Reading reading;
@@ -37,8 +43,8 @@ public final class LogReader {
     }
 
     /**
-     * @param topic the node's description of it
-     * @return how many messages the sink has taken
+     * @param topic the topic description returned by the node
+     * @return the number of messages that the sink accepted
      */
     public long read(RestClient rest, Json topic) {
         FinishLine finish = new FinishLine(rest, reading, topic);
@@ -76,7 +82,7 @@ public final class LogReader {
         return config.start(reading.from().toStart()).build();
     }
 
-    /** @return whether the sink has taken anything */
+    /** Polls once and returns whether the sink accepted any messages. */
     private boolean poll(Consumer consumer, FinishLine finish) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;

@@ -4,10 +4,10 @@ import io.mq.cli.shell.Json;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a message is in its topic. */
+/** The partition and offset of a message. */
 public record Place(int partition, long offset) {
 
-    /** Takes {@code PARTITION:OFFSET}, or an offset of partition 0. */
+    /** Parses {@code PARTITION:OFFSET}, or a plain offset in partition 0. */
     public static Place parse(String text) {
         Matcher place = Pattern.compile("(?:(\\d{1,9}):)?(\\d{1,18})").matcher(text);
         if (!place.matches()) {

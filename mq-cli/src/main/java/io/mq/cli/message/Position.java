@@ -6,7 +6,7 @@ import io.mq.client.StartFrom;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Where to read from in each partition: the end, an offset, a time, or with none of them the beginning. */
+/** The start position in each partition: the end, an offset or a time. If none is set, it is the beginning. */
 public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant> time) {
 
     public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());
@@ -23,7 +23,7 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         if (text.matches("\\d{1,18}")) {
             return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
         }
-        // This is how kcat writes a time.
+        // kcat's timestamp syntax: "s@" followed by milliseconds since the Unix epoch.
         if (text.matches("s@\\d{1,14}")) {
             return new Position(
                     false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2)))));
@@ -39,7 +39,7 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         }
     }
 
-    /** As the body of a seek. */
+    /** Returns this position as the JSON body of a seek request. */
     public Json toJson() {
         return offset.map(at -> Json.of("offset", at))
                 .or(() -> time.map(at -> Json.of("time", at)))

@@ -13,10 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Prints messages: byte for byte into a file or pipe, and as plain text on a terminal. */
+/** Prints messages to standard output: as raw bytes to a file or pipe, and as escaped text to a terminal. */
 public final class PrintSink implements Sink {
 
-    /** Two screens full; more of one message would only push the others out of sight. */
+    /**
+     * The most bytes of a field shown on a terminal, about two screens. More would scroll other messages out of view.
+     */
     private static final int SHOWN_BYTES_MAX = 4096;
 
     private final Output out;
@@ -31,7 +33,7 @@ public final class PrintSink implements Sink {
         return new PrintSink(shell.out(), List.of(message -> bytes(PlainText.lines(message.toJson() + "\n"))));
     }
 
-    /** @param format text with kcat's placeholders, such as {@code %k %s\n} */
+    /** @param format a format string with kcat's placeholders, such as {@code %k %s\n} */
     public static PrintSink formatted(Shell shell, String format) {
         List<Function<Received, byte[]>> parts = new ArrayList<>();
         Matcher tokens = Pattern.compile("%.?|[^%]+").matcher(format);

@@ -17,34 +17,37 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a shell command for each message. The message is in its input and environment, never in its text. Safe for use
- * by any thread.
+ * Runs a shell command for each message. The message is passed through standard input and environment variables, and is
+ * never inserted into the command text. Thread-safe.
  */
 public final class ProgramSink implements Sink {
 
-    /** EX_DATAERR of sysexits.h: another attempt would not help. */
+    /** The exit status EX_DATAERR from sysexits.h, which means that retrying the message would not help. */
     private static final int BAD_DATA = 65;
 
-    /** The shell could not run or find the command, which would fail every message. */
+    /** The exit statuses for a command that the shell cannot execute or find. Every message would fail the same way. */
     private static final Set<Integer> NOT_RUN = Set.of(126, 127);
 
-    /** SIGPIPE has ended it: the reader of the output, which it shares with us, is gone. */
+    /** The exit status after SIGPIPE. The command shares our standard output, so our reader has exited. */
     private static final int BROKEN_PIPE = 141;
 
-    /** Linux starts no program with a variable of more than 128 KiB. */
+    /** Longer values are omitted, because Linux cannot start a program with an environment variable over 128 KiB. */
     private static final int VARIABLE_CHARS_MAX = 32 << 10;
 
-    /** Ctrl-C reaches the command, too, and we may learn of its end first. */
+    /**
+     * How long to wait for a stop signal after the command fails. Ctrl-C also kills the command, and its exit may be
+     * noticed before the signal.
+     */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(200);
 
-    /** After a stop, a running command has so long to finish. */
+    /** How long a running command may continue after a stop request before it is killed. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Shell shell;
     private final String command;
     private final boolean isJson;
 
-    /** @param isJson whether the command reads the whole message as JSON, and not just its payload */
+    /** @param isJson whether the command receives the whole message as JSON instead of only the payload */
     public ProgramSink(Shell shell, String command, boolean isJson) {
         this.shell = shell;
         this.command = command;
@@ -112,7 +115,7 @@ public final class ProgramSink implements Sink {
         try (OutputStream in = process.getOutputStream()) {
             in.write(input);
         } catch (IOException e) {
-            // A command need not read its input: its exit status is what counts.
+            // Ignored: the command may exit without reading its input, and only its exit status matters.
         }
     }
 
@@ -131,7 +134,7 @@ public final class ProgramSink implements Sink {
         }
     }
 
-    /** The shell goes first, or it would go on to its next command and might report success. */
+    /** Kills the shell before its children. Otherwise the shell could run its next command and report success. */
     private static void kill(Process process) {
         List<ProcessHandle> descendants = process.descendants().toList();
         process.toHandle().destroyForcibly();

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Publishes lines as a stream, and can say which of them are stored when that ends early. */
+/** Publishes messages over a gRPC stream. If publishing ends early, it reports which input lines were stored. */
 public final class Publisher {
 
-    /** A change of leader is over by then, and a person still waits. */
+    /** Long enough to outlast a leader change, and short enough for an interactive user. */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
 
-    /** After Ctrl-C, what is on its way has so long to be confirmed. */
+    /** How long to wait after Ctrl-C for in-flight messages to be acknowledged. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration CONFIRMATION_CHECK = Duration.ofMillis(5);
@@ -47,9 +47,9 @@ public final class Publisher {
     }
 
     /**
-     * Returns when all that {@code source} has sent is stored.
+     * Publishes the messages that {@code source} sends, and waits until all of them are stored.
      *
-     * @return how many messages that was
+     * @return the number of messages published
      */
     public static long publish(RestClient rest, String topic, Stop stop, Consumer<Publisher> source) {
         return Grpc.with(
@@ -73,7 +73,7 @@ public final class Publisher {
         return sent;
     }
 
-    /** Ends the command where an earlier message has failed. */
+    /** Sends a message asynchronously. Throws {@link ExitException} if an earlier message has failed. */
     public void send(Draft draft, long line) {
         if (earliest.get() != null) {
             throw earliest.get().toExit();

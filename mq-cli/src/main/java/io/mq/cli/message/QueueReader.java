@@ -18,16 +18,21 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Works as a member of a queue group: settles each message by how the sink takes it, and gives back the rest. */
+/**
+ * Consumes as a member of a queue group. Each message is settled according to the sink's result, and unprocessed
+ * messages are released.
+ */
 public final class QueueReader {
 
-    /** So often the node is asked whether work is left. */
+    /** The interval between checks for whether to stop, including queries to the node for remaining messages. */
     private static final Duration CHECK = Duration.ofMillis(200);
 
-    /** Work that has begun may take as long as it likes. After a stop, the sink cuts it short. */
+    /**
+     * An effectively unlimited timeout for messages in progress. After a stop request, the sink enforces its own limit.
+     */
     private static final Duration WORK_MAX = Duration.ofDays(366);
 
-    /** So many keep a quick sink busy while acknowledgements are on their way. */
+    /** The prefetch count that keeps a fast sink busy while acknowledgements are in flight. */
     private static final int QUICK_PREFETCH = 500;
 
     private final Reading reading;
@@ -50,7 +55,7 @@ public final class QueueReader {
         this.drain = new DrainWatch(reading.topic(), shell::note);
     }
 
-    /** @return how many messages were acknowledged */
+    /** Consumes until a stop condition is met, and returns the number of messages acknowledged. */
     public long read(RestClient rest, int concurrency) {
         WorkerConfig config = WorkerConfig.group(group, reading.topic())
                 .start(reading.from().toStart())
@@ -119,7 +124,7 @@ public final class QueueReader {
         }
     }
 
-    /** The worker is closed first, or the message would come straight back to it. */
+    /** Closes the worker before releasing the message. Otherwise the message would be redelivered to this worker. */
     private SettleException giveBack() {
         opened.join().close(WORK_MAX);
         return SettleException.release();

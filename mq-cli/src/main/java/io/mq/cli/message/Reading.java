@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is to be read.
+ * Specifies which messages to consume and when to stop.
  *
- * @param partition empty for all
- * @param from holds where the group has committed nothing
- * @param exitsAtEnd whether it ends when there is no more, instead of waiting for new messages
- * @param timeout ends it when no message has come for so long
+ * @param partition the partition to read, or empty for all
+ * @param from the start position for partitions without a committed offset
+ * @param exitsAtEnd whether to stop after the existing messages instead of waiting for new ones
+ * @param timeout how long to wait for a message before stopping
  */
 public record Reading(
         String topic,
@@ -20,7 +20,7 @@ public record Reading(
         boolean exitsAtEnd,
         Optional<Duration> timeout) {
 
-    /** Everything that the topic holds now. */
+    /** Returns a specification that reads all messages currently in the topic. */
     public static Reading whole(String topic) {
         return new Reading(
                 topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true, Optional.empty());

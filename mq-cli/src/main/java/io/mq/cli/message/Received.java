@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A message as it was read, by whichever call.
+ * A message received over REST, from a consumer or from a queue worker.
  *
- * @param attempt from 1 on in a queue group; else empty
+ * @param attempt the delivery attempt in a queue group, starting at 1; otherwise empty
  */
 public record Received(
         String topic, int partition, long offset, Instant timestamp, Content content, Optional<Integer> attempt) {
 
-    /** Of an answer of REST, which has base64. */
+    /** Parses a message from a REST response, in which key and payload are base64. */
     public static Received of(String topic, Json message) {
         return new Received(
                 topic,
@@ -58,12 +58,12 @@ public record Received(
         return new Place(partition, offset);
     }
 
-    /** All of it, as {@code mq publish --json} reads it again. */
+    /** Returns the whole message as JSON, in a form that {@code mq publish --json} accepts. */
     public Json toJson() {
         return content.addTo(origin());
     }
 
-    /** For a table, which has room for the beginnings of key and payload. */
+    /** Returns the message as a table row, with key and payload truncated. */
     public Json toRow() {
         return origin().with(
                         "key",

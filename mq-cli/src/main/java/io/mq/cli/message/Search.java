@@ -6,15 +6,18 @@ import io.mq.cli.shell.Json;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Follows the cursor of a search, of which a node does only a bounded piece for each request. */
+/**
+ * Pages through the results of a message search. The node does a bounded amount of work per request and returns a
+ * cursor for the next request.
+ */
 public final class Search {
 
-    /** A node gives no more at once. */
+    /** The most messages that a node returns in one page. */
     public static final int PAGE_MESSAGES_MAX = 1000;
 
     private Search() {}
 
-    /** @return whether there may be more than {@code messagesMax} */
+    /** Passes each page to {@code pages}, and returns whether there may be more than {@code messagesMax} results. */
     public static boolean run(RestClient rest, Route query, long messagesMax, Consumer<Json> pages) {
         long left = messagesMax;
         Optional<String> cursor = Optional.empty();

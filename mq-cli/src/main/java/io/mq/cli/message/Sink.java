@@ -1,14 +1,14 @@
 package io.mq.cli.message;
 
 /**
- * Where messages go that are read.
+ * A destination for consumed messages.
  *
- * <p><b>Durability.</b> A message is committed or acknowledged only after a {@link #flush} that follows it.
+ * <p><b>Durability.</b> A message is committed or acknowledged only after a subsequent {@link #flush} has returned.
  *
- * <p><b>Threads.</b> One at a time, unless the sink says otherwise.
+ * <p><b>Threads.</b> Only one thread may call a sink at a time, unless the implementation is documented as thread-safe.
  *
- * <p><b>Failure.</b> A {@link FailedMessageException} is the fault of its message. Any other exception is not, and
- * ends the reading.
+ * <p><b>Failure.</b> A {@link FailedMessageException} means that only this message failed. Any other exception stops
+ * consumption.
  */
 public interface Sink {
 
@@ -16,7 +16,7 @@ public interface Sink {
 
     default void flush() {}
 
-    /** Whether messages take so long that each is worth a commit, and none should wait here for its turn. */
+    /** Returns whether processing is slow enough that the reader should commit after each message and not prefetch. */
     default boolean isSlow() {
         return false;
     }

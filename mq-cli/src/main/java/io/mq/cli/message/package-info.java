@@ -1,2 +1,2 @@
-/** Messages on their way from lines to a topic, and from a topic to lines or to a program. */
+/** Publishes messages from input lines, and consumes messages to standard output or to an external program. */
 package io.mq.cli.message;

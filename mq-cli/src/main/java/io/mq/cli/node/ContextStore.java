@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Targets by name, in a file that only its user may read:
+ * Stores contexts (named connection settings) in a file that only its owner can read:
  *
  * <pre>{"current": "prod", "contexts": {"prod": {"server": …, "grpc": …, "ca": …, "user": …, "secret": …}}}</pre>
  */
@@ -65,7 +65,7 @@ public final class ContextStore {
         Json saved =
                 Json.of("server", target.server()).with("grpc", target.grpc().orElse(null));
         target.authorities().ifPresent(pem -> {
-            // A wrong file is better refused now than by each later command.
+            // Validate the CA file now, so that an invalid file does not make every later command fail.
             TrustedAuthorities.context(pem);
             saved.with("ca", pem.toAbsolutePath());
         });

@@ -6,14 +6,14 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Who asks.
+ * A user name with a password, or a token.
  *
- * @param user empty for somebody with a token
- * @param secret the user's password, or the token
+ * @param user the user name, or empty for token authentication
+ * @param secret the password or the token
  */
 public record Credentials(Optional<String> user, String secret) {
 
-    /** The value of the header {@code Authorization}. */
+    /** Returns the value of the {@code Authorization} header. */
     String authorization() {
         return user.map(name -> "Basic " + Base64.getEncoder().encodeToString((name + ":" + secret).getBytes(UTF_8)))
                 .orElse("Bearer " + secret);

@@ -4,7 +4,7 @@ import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import java.util.Optional;
 
-/** A read has met damaged data. */
+/** Thrown when the node reports that a read encountered corrupt data. */
 public final class DamageException extends ExitException {
 
     private final Json metadata;
@@ -16,7 +16,7 @@ public final class DamageException extends ExitException {
         this.metadata = metadata;
     }
 
-    /** Empty unless the node has named the damaged messages. */
+    /** Returns the corrupt offset range, or empty if the node did not report one. */
     public Optional<Offsets> offsets() {
         return metadata.find("next_offset")
                 .map(next -> new Offsets(Long.parseLong(metadata.text("offset")), Long.parseLong(next)));

@@ -10,25 +10,28 @@ import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** The way to a node's streams. Loading it takes most of a second, so only commands that move many messages do. */
+/** Creates gRPC clients. Loading gRPC takes almost a second, so only commands that transfer many messages use it. */
 public final class Grpc {
 
     private Grpc() {}
 
-    /** Without the codes before it, which are for programs, and without the dump of a foreign answer behind it. */
+    /**
+     * Returns the error message for display, without the leading error codes and without further lines, which may
+     * contain the dump of a non-gRPC response.
+     */
     public static String inWords(Throwable failure) {
         return failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");
     }
 
-    /** Lends a client of the node that {@code rest} asks, signed in the same way. */
+    /** Runs {@code work} with a gRPC client that uses the same node and credentials as {@code rest}, then closes it. */
     public static <T> T with(RestClient rest, Function<MqClient, T> work) {
-        // The client would log, with a stack trace, what the command is about to say in one line.
+        // Silence the client, which would log stack traces for errors that the command reports in one line.
         Logger.getLogger("").setLevel(Level.SEVERE);
         Target target = rest.target();
         String address =
                 target.grpc().orElseGet(() -> rest.get(Route.of("endpoints")).text("grpc"));
         MqClient.Builder builder = MqClient.forAddresses(List.of(address));
-        // Whoever has asked for TLS is never led to plain text.
+        // If the user chose HTTPS, always use TLS for gRPC too.
         if (Target.hasTls(target.server())) {
             target.authorities().ifPresentOrElse(builder::tls, builder::tls);
         }

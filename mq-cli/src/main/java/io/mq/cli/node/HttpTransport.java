@@ -26,12 +26,15 @@ import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.http.protocol.HttpCoreContext;
 
-/** Sends each request once, on a connection of its own, and follows no redirect. */
+/** Sends HTTP requests, each on a new connection, without retries and without following redirects. */
 final class HttpTransport {
 
     private static final int CONNECT_MILLIS_MAX = 5000;
 
-    /** A node may refuse a larger body unread. It is asked first, or its reason would be lost with the connection. */
+    /**
+     * Larger bodies are sent with {@code Expect: 100-continue}. Otherwise a node that rejects the body unread would
+     * close the connection, and its error response would be lost.
+     */
     private static final int UNANNOUNCED_BYTES_MAX = 64 << 10;
 
     private final Target target;
@@ -45,7 +48,7 @@ final class HttpTransport {
         this.answerMillisMax = (int) patience.toMillis();
     }
 
-    /** @param body JSON, or empty */
+    /** @param body the JSON request body, or an empty string */
     Answer send(String method, Route route, String body, String accept) {
         URI server = target.server();
         String doubt = method.equals("GET") ? "" : ", and may have made the change";
@@ -63,7 +66,7 @@ final class HttpTransport {
         } catch (SocketTimeoutException e) {
             throw ExitException.failed("%s does not answer in time%s".formatted(server, doubt));
         } catch (IOException | HttpException e) {
-            // Its message may have bytes of another protocol in it.
+            // Omit the exception's message, which may contain raw bytes from another protocol.
             throw ExitException.failed(
                     "%s gives no HTTP answer%s; --server names a node's HTTP address, https://… with TLS"
                             .formatted(server, doubt));
@@ -111,7 +114,7 @@ final class HttpTransport {
         }
         SSLSocket secure = (SSLSocket) tls.createSocket(socket, server.getHost(), port, true);
         SSLParameters parameters = secure.getSSLParameters();
-        // A bare socket would take a certificate for any name.
+        // Enable host name verification, which a plain SSLSocket does not perform by default.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         secure.setSSLParameters(parameters);
         secure.startHandshake();

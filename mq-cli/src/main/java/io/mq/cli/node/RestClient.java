@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.hc.core5.http.HttpStatus;
 
-/** Asks a node by its REST API. What the node refuses ends the command, in the command line's words. */
+/** A client for a node's REST API. Error responses become an {@link ExitException} with a message for the user. */
 public final class RestClient {
 
     private static final String JSON = "application/json";
 
-    /** A busy node has done nothing, and is given five seconds in all. */
+    /**
+     * How often a GET is retried after status 429, for five seconds in total. The node has not processed such a
+     * request.
+     */
     private static final int BUSY_RETRIES_MAX = 10;
 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
@@ -29,7 +32,7 @@ public final class RestClient {
     private final HttpTransport http;
     private final Stop stop;
 
-    /** @param patience how long the node may be silent */
+    /** @param patience the socket read timeout */
     public RestClient(Target target, Duration patience, Stop stop) {
         this.target = target;
         this.http = new HttpTransport(target, patience);
@@ -44,35 +47,35 @@ public final class RestClient {
         return send("GET", route, null);
     }
 
-    /** Empty where there is no such thing. */
+    /** Fetches a resource, or returns empty if the node responds with 404. */
     public Optional<Json> find(Route route) {
         Answer answer = ask("GET", route, null, JSON);
         return answer.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(answer));
     }
 
-    /** @param body null for none */
+    /** @param body the request body, or null for none */
     public Json send(String method, Route route, Json body) {
         return json(ask(method, route, body, JSON));
     }
 
-    /** @return false where the same thing was there already */
+    /** Creates a resource. Returns false if an identical resource already existed. */
     public boolean create(Route route, Json body) {
         return accepted(ask("POST", route, body, JSON)).status() == HttpStatus.SC_CREATED;
     }
 
-    /** The answer as the node has written it: JSON, or else a table. */
+    /** Sends a request and returns the unparsed response body, which is JSON or a text table. */
     public String verbatim(String method, Route route, Json body, boolean isJson) {
         return accepted(ask(method, route, body, isJson ? JSON : "text/plain")).body();
     }
 
-    /** The items of all pages of a list. */
+    /** Fetches all pages of a list and returns their items. */
     public List<Json> list(Route route, String member) {
         List<Json> items = new ArrayList<>();
         forEach(route, member, Long.MAX_VALUE, items::add);
         return items;
     }
 
-    /** @return whether there may be more than {@code itemsMax} */
+    /** Passes up to {@code itemsMax} items of a paged list to the action, and returns whether there may be more. */
     public boolean forEach(Route route, String member, long itemsMax, Consumer<Json> action) {
         long left = itemsMax;
         Optional<String> token = Optional.empty();
@@ -86,7 +89,11 @@ public final class RestClient {
         return token.isPresent() || left < 0;
     }
 
-    /** @param kind "topic" or "group" */
+    /**
+     * Returns the first page of topic or group names that start with the prefix.
+     *
+     * @param kind "topic" or "group"
+     */
     public List<String> firstNames(String kind, String prefix) {
         Json page = get(Route.of(kind + "s").with("prefix", prefix));
         return kind.equals("group")

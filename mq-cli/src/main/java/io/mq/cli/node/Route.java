@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mq.cli.shell.ExitException;
 import java.net.URLEncoder;
 
-/** A path below {@code /api/v1} with its query, in which names and values are escaped. */
+/** A URL-encoded path and query string, relative to {@code /api/v1}. */
 public record Route(String text) {
 
     public static Route of(Object... segments) {
@@ -19,7 +19,7 @@ public record Route(String text) {
             if (name.isBlank()) {
                 throw ExitException.wrongCall("A name is empty");
             }
-            // A server would take these for steps to another resource.
+            // The server would interpret "." and ".." as relative paths to another resource.
             if (name.equals(".") || name.equals("..")) {
                 throw ExitException.wrongCall("'%s' is no name".formatted(name));
             }
@@ -28,7 +28,7 @@ public record Route(String text) {
         return new Route(path.toString());
     }
 
-    /** With one more parameter, unless its value is null. */
+    /** Returns this route with a query parameter added, or unchanged if the value is null. */
     public Route with(String name, Object value) {
         return value == null
                 ? this

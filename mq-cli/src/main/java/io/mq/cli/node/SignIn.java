@@ -10,12 +10,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The options that say who asks. There is none for the password itself: everybody on the machine may read the command
- * line, and shells remember it.
+ * The authentication options. No option takes the password itself, because command lines are visible to other users of
+ * the machine and are saved in shell history.
  */
 public final class SignIn {
 
-    /** The environment variable with the password. */
+    /** The environment variable that holds the password. */
     private static final String PASSWORD = "MQ_PASSWORD";
 
     @Option(
@@ -39,7 +39,7 @@ public final class SignIn {
             description = "A file with a token, instead of user and password.")
     private Path tokenFile;
 
-    /** Empty where the options name nobody. */
+    /** Returns the credentials given by the options, or empty if there are none. */
     Optional<Credentials> credentials(Shell shell) {
         if (tokenFile != null && user != null) {
             throw ExitException.wrongCall("--user and --token-file are two ways to sign in; give one");
@@ -74,7 +74,7 @@ public final class SignIn {
                         "There is no password of %s; give it in %s or --password-file".formatted(user, PASSWORD)));
     }
 
-    /** Without the line end that an editor or echo puts behind it. */
+    /** Reads a secret from a file, without the trailing newline that an editor or echo adds. */
     public static String readSecret(String option, Path file) {
         try {
             return Files.readString(file).replaceFirst("\\R\\z", "");

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A node, and how to come in there.
+ * The addresses of a node and the settings for connecting to it.
  *
- * @param server its HTTP address, without a slash at the end
- * @param grpc its gRPC address; empty for the one that it tells
- * @param authorities PEM: who may vouch for it; empty for those that Java trusts
+ * @param server the HTTP address, without a trailing slash
+ * @param grpc the gRPC address, or empty to use the address that the node advertises
+ * @param authorities a PEM file of trusted CA certificates, or empty to use Java's default trust store
  */
 public record Target(URI server, Optional<String> grpc, Optional<Path> authorities, Optional<Credentials> credentials) {
 
-    /** Hosts that are this machine whatever a name server says. */
+    /** Matches host names and addresses that refer to the local machine regardless of DNS. */
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
 
     private static final int PORT_MAX = 65_535;
@@ -33,7 +33,7 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
         }
     }
 
-    /** Takes a URL, {@code host:port}, or a host alone, which then has a node's usual port. */
+    /** Parses a URL, {@code host:port}, or a plain host name, which gets the default port 8080. */
     static URI address(String text) {
         if (text.contains("@")) {
             throw ExitException.wrongCall("The node's address has a user in it; give --user, and MQ_PASSWORD");
@@ -45,12 +45,12 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
                 return address;
             }
         } catch (URISyntaxException e) {
-            // It is told like an address of another kind.
+            // Reported below, like any other invalid address.
         }
         throw ExitException.wrongCall("'%s' is no address such as http://127.0.0.1:8080".formatted(text));
     }
 
-    /** Whether nobody on the way can read what is sent there. */
+    /** Returns whether traffic to the address is safe from eavesdropping, because it uses TLS or loopback. */
     static boolean isPrivate(URI address) {
         return hasTls(address) || LOOPBACK.matcher(address.getHost()).matches();
     }

@@ -7,7 +7,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Says which node is meant. Options come before the environment, and that before the current context. */
+/**
+ * The options that select the node to connect to. Options override environment variables, which override the current
+ * context.
+ */
 public final class TargetOptions {
 
     private static final String USUAL_SERVER = "http://127.0.0.1:8080";
@@ -49,18 +52,21 @@ public final class TargetOptions {
         this.shell = shell;
     }
 
-    /** May ask for a password. */
+    /** Returns the selected node and credentials. May prompt for a password. */
     public Target resolve() {
         return over(contextName().map(name -> ContextStore.open(shell).get(name)));
     }
 
-    /** A saved target as the options change it. With another address it begins anew, without the former secret. */
+    /**
+     * Applies the options to a saved target. If the server address changes, all saved settings are discarded, so that
+     * the old secret is not sent to the new server.
+     */
     public Target amend(Optional<Target> saved) {
         return over(
                 saved.filter(former -> server == null || Target.address(server).equals(former.server())));
     }
 
-    /** What the options say, with the rest from a saved target. */
+    /** Builds a target from the options, using the saved target for any values not given. */
     private Target over(Optional<Target> saved) {
         return new Target(
                 Optional.ofNullable(server)
@@ -73,7 +79,10 @@ public final class TargetOptions {
                 signIn.credentials(shell).or(() -> saved.flatMap(Target::credentials)));
     }
 
-    /** What has chosen the node, unless its address is on the command line or is the usual one. */
+    /**
+     * Returns the context or environment variable that selected the node, or empty if the address came from
+     * {@code --server} or is the default.
+     */
     public Optional<String> redirection() {
         if (server != null) {
             return Optional.empty();
@@ -83,7 +92,10 @@ public final class TargetOptions {
                 .or(() -> shell.variable("MQ_SERVER").map(url -> "MQ_SERVER"));
     }
 
-    /** An address that is given gets no context's secret, unless {@code --context} says so. */
+    /**
+     * Returns the context to use. An explicit address ({@code --server} or MQ_SERVER) disables contexts unless
+     * {@code --context} is given, so that a saved secret is not sent to another server.
+     */
     private Optional<String> contextName() {
         if (context != null || server != null || shell.variable("MQ_SERVER").isPresent()) {
             return Optional.ofNullable(context);

@@ -14,7 +14,7 @@ import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** TLS with servers for which the authorities in a PEM file vouch, and with no others. */
+/** Creates a TLS context that trusts only the CA certificates in a PEM file. */
 final class TrustedAuthorities {
 
     private TrustedAuthorities() {}

@@ -1,2 +1,2 @@
-/** Which node is asked, as whom, and the asking over its public API. */
+/** Selects the target node and credentials, and sends requests to the node's public API. */
 package io.mq.cli.node;

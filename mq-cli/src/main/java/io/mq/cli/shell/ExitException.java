@@ -7,13 +7,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Ends a command. The message is for its user: the cause, and the next step. */
+/**
+ * Ends a command with a nonzero exit status. The message is shown to the user and gives the cause and the next step.
+ */
 public class ExitException extends RuntimeException {
 
     private static final int FAILED = 1;
     private static final int WRONG_CALL = 2;
 
-    /** Shells report this for a program that SIGPIPE has ended. */
+    /** The exit status that shells report for a program killed by SIGPIPE. */
     private static final int BROKEN_PIPE = 141;
 
     private final int status;
@@ -39,17 +41,20 @@ public class ExitException extends RuntimeException {
         return new ExitException(WRONG_CALL, message);
     }
 
-    /** For a file that an option names. */
+    /** Creates a usage error for an unreadable file that was given in an option. */
     public static ExitException unreadable(String option, Path file, IOException cause) {
         return wrongCall("%s %s cannot be read: %s".formatted(option, file, inWords(cause)));
     }
 
-    /** It has no message, because a reader such as {@code head} leaves on purpose. */
+    /**
+     * Creates the exception for closed output. It has no message, because readers such as {@code head} exit early on
+     * purpose.
+     */
     static ExitException brokenPipe() {
         return new ExitException(BROKEN_PIPE, "");
     }
 
-    /** The same end, with what has and has not been done until then. */
+    /** Returns a copy whose message also describes the state that the command leaves, such as "nothing was saved". */
     public ExitException leaving(String state) {
         return new ExitException(
                 status, (getMessage().isEmpty() ? "the output was closed" : getMessage()) + "; " + state);

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A JSON object. A member that is missing reads as empty or 0, since nodes leave out what has no value. */
+/** A JSON object. Missing members are read as empty or 0, because nodes omit members that have no value. */
 public record Json(JsonObject members) {
 
     public static Json empty() {
@@ -29,7 +29,7 @@ public record Json(JsonObject members) {
         return empty().with(name, value);
     }
 
-    /** Empty unless the text is exactly one object. */
+    /** Parses the text, or returns empty if it is not exactly one JSON object. */
     public static Optional<Json> parse(String text) {
         JsonReader reader = new JsonReader(new StringReader(text));
         reader.setStrictness(Strictness.STRICT);
@@ -43,7 +43,7 @@ public record Json(JsonObject members) {
         }
     }
 
-    /** Sets a member of this object, or removes it where the value is null. */
+    /** Sets a member, or removes it if the value is null. Modifies and returns this object. */
     public Json with(String name, Object value) {
         if (value == null) {
             members.remove(name);
@@ -81,7 +81,7 @@ public record Json(JsonObject members) {
         return members.has(name) && !members.get(name).isJsonNull();
     }
 
-    /** A string as it is, and any other value as JSON. */
+    /** Returns a member as text: a string without quotes, and any other value in JSON syntax. */
     public Optional<String> find(String name) {
         return has(name) ? Optional.of(asText(members.get(name))) : Optional.empty();
     }

@@ -7,20 +7,25 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Reads lines as bytes, without their LF or CRLF and without a byte order mark. */
+/** Reads lines as byte arrays, removing the LF or CRLF terminator and any leading byte order mark. */
 public final class Lines {
 
-    /** The largest message that a node can be set to take fits, as base64. */
+    /**
+     * The maximum line length. It fits the base64 form of the largest message that a node can be configured to accept.
+     */
     private static final int LINE_BYTES_MAX = 256 << 20;
 
-    /** Ctrl-C also ends the program before us in a pipe, in mid-line, and we may learn of that first. */
+    /**
+     * How long to wait for a stop signal at end of input. Ctrl-C also kills the upstream program in a pipe, possibly in
+     * mid-line, and the end of input may be noticed before the signal.
+     */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(100);
 
     private final ReadableByteChannel in;
     private final String name;
     private final Stop stop;
 
-    /** What is read and not yet returned lies from {@link #start} to {@link #end}. */
+    /** Holds the bytes that have been read but not yet returned, from {@link #start} to {@link #end}. */
     private byte[] buffer = new byte[64 << 10];
 
     private int start;
@@ -35,7 +40,7 @@ public final class Lines {
         this.stop = stop;
     }
 
-    /** Null at the end. */
+    /** Returns the next line, or null at end of input. */
     public byte[] next() {
         stop.check();
         int length = 0;
@@ -51,7 +56,7 @@ public final class Lines {
         return length == 0 ? null : trimmed(rest());
     }
 
-    /** All that is left, byte for byte. */
+    /** Returns all remaining input unmodified. */
     public byte[] rest() {
         while (!hasEnded) {
             fill();
@@ -63,7 +68,7 @@ public final class Lines {
         return rest;
     }
 
-    /** Of the line that was returned last, from 1 on. */
+    /** Returns the number of the line returned last, starting at 1. */
     public long number() {
         return number;
     }
@@ -86,7 +91,7 @@ public final class Lines {
         return first.equals("efbbbf") ? 3 : 0;
     }
 
-    /** @return false at the end */
+    /** Reads more input into the buffer. Returns false at end of input. */
     private boolean fill() {
         if (hasEnded) {
             return false;

@@ -10,10 +10,10 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.util.Locale;
 
-/** Standard output. Unlike {@code System.out}, it ends the command when it cannot be written. */
+/** Buffered standard output. Unlike {@code System.out}, it throws an {@link ExitException} when a write fails. */
 public final class Output {
 
-    /** A pipe holds as much. */
+    /** The buffer size, which equals the capacity of a Linux pipe. */
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final WritableByteChannel channel;
@@ -24,7 +24,7 @@ public final class Output {
         this.buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
     }
 
-    /** Writes bytes as they are; the caller knows that they do no harm where they go. */
+    /** Writes bytes without escaping. The caller must ensure that they are safe if the output is a terminal. */
     public void raw(byte[] bytes) {
         try {
             buffered.write(bytes);
@@ -33,7 +33,7 @@ public final class Output {
         }
     }
 
-    /** Writes whole lines as plain text. */
+    /** Writes text with control characters escaped, and adds a final newline if it is missing. */
     public void text(String lines) {
         raw((PlainText.lines(lines) + (lines.endsWith("\n") ? "" : "\n")).getBytes(UTF_8));
     }
@@ -50,7 +50,7 @@ public final class Output {
         }
     }
 
-    /** Frees a thread that waits for a reader who does not read. */
+    /** Closes the output, to unblock a thread that is writing to a stalled reader. */
     public void abandon() {
         Stop.wake(channel);
     }

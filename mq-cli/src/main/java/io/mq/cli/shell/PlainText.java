@@ -10,24 +10,27 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Makes others' text harmless for a terminal: whatever would move the cursor, reorder a line or hide in it is spelled
- * out. The escapes are those of JSON, so JSON means the same afterwards.
+ * Makes untrusted text safe for a terminal by escaping characters that move the cursor, reorder text or are invisible.
+ * It uses JSON escape sequences, so escaped JSON keeps its meaning.
  */
 public final class PlainText {
 
-    /** Emoji and several scripts need these two, which only shape their neighbours. */
+    /**
+     * The zero-width non-joiner and joiner are not escaped. Emoji and several writing systems need them, and they only
+     * affect the shape of adjacent characters.
+     */
     private static final int NON_JOINER = 0x200c;
 
     private static final int JOINER = 0x200d;
 
     private PlainText() {}
 
-    /** Line ends and tabs are spelled out, too. */
+    /** Escapes unsafe characters, including newlines and tabs. */
     public static String line(String text) {
         return lines(text).replace("\n", "\\n").replace("\t", "\\t");
     }
 
-    /** Line ends and tabs stay. */
+    /** Escapes unsafe characters, but keeps newlines and tabs. */
     public static String lines(String text) {
         StringBuilder plain = new StringBuilder(text.length());
         for (int at = 0; at < text.length(); ) {
@@ -53,7 +56,10 @@ public final class PlainText {
         };
     }
 
-    /** The beginning of some bytes, with those that are not UTF-8 as {@code \xff}. It still has its controls. */
+    /**
+     * Decodes up to {@code bytesMax} bytes as UTF-8, showing invalid bytes in the form {@code \xff}. Control characters
+     * are not escaped.
+     */
     public static String preview(byte[] bytes, int bytesMax) {
         boolean isWhole = bytes.length <= bytesMax;
         ByteBuffer in = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, bytesMax));
@@ -65,7 +71,7 @@ public final class PlainText {
         return text.flip() + (isWhole ? "" : "… (" + bytes.length + " bytes)");
     }
 
-    /** Empty where the bytes are not UTF-8. */
+    /** Decodes the bytes, or returns empty if they are not valid UTF-8. */
     public static Optional<String> decode(byte[] bytes) {
         String text = new String(bytes, UTF_8);
         return Arrays.equals(text.getBytes(UTF_8), bytes) ? Optional.of(text) : Optional.empty();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Files and folders that only the user who runs this may read, and that are there whole or not at all. */
+/** Creates files and directories that only the current user can read. Files are written atomically. */
 public final class PrivateFiles {
 
     private static final boolean IS_POSIX =
@@ -24,13 +24,13 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    /** Creates an empty folder, whatever was there under its name. */
+    /** Creates an empty directory, first deleting anything at that path. */
     public static Path createFolder(Path folder) throws IOException {
         deleteTree(folder);
         return Files.createDirectory(folder, mode("rwx------"));
     }
 
-    /** Creates a file, or replaces it: whoever reads it meanwhile has the old content or the new one. */
+    /** Creates or replaces a file atomically, so a concurrent reader sees either the old or the new content. */
     public static void write(Path file, String text) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
@@ -45,7 +45,7 @@ public final class PrivateFiles {
         rename(next, file);
     }
 
-    /** Takes others' rights on a file that another program has created, and sees to it that it is on the disk. */
+    /** Restricts an existing file to its owner and fsyncs it. */
     public static void adopt(Path file) throws IOException {
         if (IS_POSIX) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -53,7 +53,7 @@ public final class PrivateFiles {
         force(file);
     }
 
-    /** Durable when it returns. */
+    /** Renames a file atomically and fsyncs the target directory. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         force(to.toAbsolutePath().getParent());
@@ -73,7 +73,7 @@ public final class PrivateFiles {
                 : new FileAttribute<?>[0];
     }
 
-    /** A missing one is no error. */
+    /** Deletes a file or directory recursively. Does nothing if the path does not exist. */
     public static void deleteTree(Path tree) throws IOException {
         if (!Files.exists(tree)) {
             return;

@@ -2,10 +2,10 @@ package io.mq.cli.shell;
 
 import java.io.PrintStream;
 
-/** One line on a terminal that shows how far a long command is, and is gone afterwards. */
+/** A one-line progress indicator on the terminal, which is erased on close. */
 public final class Progress implements AutoCloseable {
 
-    /** A command that is through sooner shows none. */
+    /** The minimum interval between redraws. A command that finishes sooner shows no progress. */
     private static final long REDRAW_NANOS = 200_000_000;
 
     private static final int BAR_COLUMNS = 30;
@@ -17,14 +17,14 @@ public final class Progress implements AutoCloseable {
     private long drawnNanos = System.nanoTime();
     private boolean isDrawn;
 
-    /** @param verb what is done to the messages, such as "published" */
+    /** @param verb the word shown after the message count, such as "published" */
     public Progress(Shell shell, String verb) {
         this.terminal = shell.errors();
         this.isSeen = shell.isErrorTerminal();
         this.verb = verb;
     }
 
-    /** @param total in the unit of {@code done}; 0 where it is not known */
+    /** @param total the total amount of work in the same unit as {@code done}, or 0 if unknown */
     public void show(long messages, long done, long total) {
         if (!isSeen || System.nanoTime() - drawnNanos < REDRAW_NANOS) {
             return;

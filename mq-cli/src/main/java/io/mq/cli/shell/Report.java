@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Members of JSON objects for people, under the names that they have in JSON. Empty lines part its sections. */
+/**
+ * Prints JSON objects as human-readable fields and tables, labelled with the JSON member names. Sections are separated
+ * by blank lines.
+ */
 public final class Report {
 
     private static final String GAP = "  ";
@@ -18,7 +21,7 @@ public final class Report {
         this.shell = shell;
     }
 
-    /** A line for each of these members that the object has; for all of them where none is named. */
+    /** Prints one line for each named member that is present, or for all members if no names are given. */
     public Report fields(Json object, String... names) {
         List<String> shown = (names.length == 0 ? object.names().stream() : Stream.of(names))
                 .filter(object::has)
@@ -29,7 +32,7 @@ public final class Report {
                 .toList());
     }
 
-    /** A row for each object, and nothing where there is none. */
+    /** Prints a table with one row per object. Prints nothing if there are no rows. */
     public Report table(List<Json> rows, String... columns) {
         if (rows.isEmpty()) {
             return this;
@@ -62,7 +65,7 @@ public final class Report {
         return this;
     }
 
-    /** It is never empty, so that awk counts the columns right. */
+    /** Formats a table cell. An empty value becomes "-", so that tools such as awk count the columns correctly. */
     private String cell(Json row, String name) {
         String text = row.members().get(name) instanceof JsonArray ? String.join(",", row.texts(name)) : row.text(name);
         if (!row.isNumber(name)) {

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 
-/** The texts in the jar. */
+/** Loads text resources from the jar. */
 public final class Resources {
 
     private Resources() {}

@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The surroundings of one command.
+ * The process environment of one command: standard streams, variables, working directory and stop signal.
  *
- * @param out for data, and nothing else
- * @param errors for everything that is said to a person
- * @param directory where relative paths begin
- * @param terminals the descriptors that are terminals, such as {@code 012}
+ * @param out standard output, which is used only for data
+ * @param errors standard error, which is used for all messages to the user
+ * @param directory the base directory for relative paths
+ * @param terminals the file descriptors that are terminals, such as {@code 012}
  */
 public record Shell(
         ReadableByteChannel in,
@@ -32,9 +32,12 @@ public record Shell(
         String terminals,
         Stop stop) {
 
-    /** Input and output are channels, because closing a channel wakes a thread that is blocked on it. */
+    /**
+     * Returns the environment of this process. Input and output are channels, because closing a channel wakes a thread
+     * that is blocked on it.
+     */
     public static Shell ofProcess() {
-        // Java 17 cannot tell which single descriptors are terminals, so the launcher does.
+        // Java 17 cannot check whether an individual descriptor is a terminal, so the launcher passes this property.
         String terminals = System.getProperty("mq.terminals");
         if (terminals == null) {
             terminals = Stream.of("0", "1", "2").filter(Shell::isLinuxTerminal).collect(Collectors.joining());
@@ -67,22 +70,22 @@ public record Shell(
         return terminals.contains("2");
     }
 
-    /** Whether somebody can see a question and answer it. */
+    /** Returns whether the user can be prompted, which requires standard input and standard error to be terminals. */
     public boolean isInteractive() {
         return terminals.contains("0") && isErrorTerminal();
     }
 
-    /** An empty variable counts as none. */
+    /** Returns an environment variable, treating an empty value as unset. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** Says one line to the user. */
+    /** Prints one line to standard error. */
     public void note(String text) {
         errors.println(PlainText.line(text));
     }
 
-    /** Says what only a person who is looking needs. */
+    /** Prints one line to standard error, but only if that is a terminal. */
     public void hint(String text) {
         if (isErrorTerminal()) {
             note(text);
@@ -95,7 +98,7 @@ public record Shell(
         return answer != null && new String(answer, UTF_8).strip().matches("(?i)y|yes");
     }
 
-    /** Empty where nobody can be asked. */
+    /** Prompts for a secret without echoing it. Returns empty if there is no console. */
     public Optional<String> askSecret(String prompt) {
         return Optional.ofNullable(System.console())
                 .map(it -> it.readPassword("%s: ", prompt))

@@ -5,12 +5,15 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds what a mistyped word stands for. Picocli's own suggestions miss swapped letters in short words: "lsit". */
+/**
+ * Suggests corrections for mistyped words. Picocli's own suggestions miss swapped letters in short words, such as
+ * "lsit".
+ */
 public final class Spelling {
 
     private Spelling() {}
 
-    /** Empty where none is near enough to be meant. */
+    /** Returns the most similar word, or empty if none is similar enough. */
     public static Optional<String> nearest(String typed, Collection<String> words) {
         int slipsMax = Math.max(1, bare(typed).length() / 3);
         return words.stream()
@@ -21,7 +24,9 @@ public final class Spelling {
                         .findFirst());
     }
 
-    /** For the end of a message: names the nearest word, or else says {@code otherwise}. */
+    /**
+     * Returns a phrase for an error message that suggests the most similar word, or {@code otherwise} if there is none.
+     */
     public static String advice(String typed, Collection<String> words, String otherwise) {
         return nearest(typed, words)
                 .map(word -> "the nearest is '" + word + "'")
@@ -32,7 +37,7 @@ public final class Spelling {
         return word.toLowerCase(Locale.ROOT).replace("-", "");
     }
 
-    /** Letters that are added, missing, wrong or swapped: the optimal string alignment distance. */
+    /** Returns the optimal string alignment distance: the number of insertions, deletions, substitutions and swaps. */
     private static int slips(String typed, String word) {
         if (typed.length() > 2 * word.length()) {
             return typed.length();

@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Ctrl-C, SIGTERM or a closed terminal, as a command sees them. Safe for use by any thread. */
+/** Notifies a command of a stop request: Ctrl-C, SIGTERM or a closed terminal. Thread-safe. */
 public final class Stop {
 
     private final CountDownLatch requested = new CountDownLatch(1);
@@ -16,7 +16,7 @@ public final class Stop {
     private volatile boolean isWatched;
     private volatile String lastWords = "stopped";
 
-    /** The command promises to notice a stop and to end by itself, so the process waits for it. */
+    /** Declares that the command checks for stop requests and ends by itself, so the shutdown hook waits for it. */
     public void watch() {
         isWatched = true;
     }
@@ -25,12 +25,12 @@ public final class Stop {
         return isWatched;
     }
 
-    /** Has a stop wake whoever waits for this input. */
+    /** Registers an input to close on a stop request, which wakes any thread that is blocked reading it. */
     public void closes(Channel input) {
         inputs.add(input);
     }
 
-    /** Says what the user has to know if the process ends in the middle of the command. */
+    /** Sets the message to print if the process exits mid-command, such as "some messages may be published". */
     public void wouldLeave(String state) {
         lastWords = "stopped; " + state;
     }
@@ -48,7 +48,7 @@ public final class Stop {
         try {
             channel.close();
         } catch (IOException e) {
-            // Its threads are woken all the same.
+            // Ignored: threads blocked on the channel are woken even if closing fails.
         }
     }
 
@@ -56,14 +56,14 @@ public final class Stop {
         return requested.getCount() == 0;
     }
 
-    /** @throws ExitException where a stop is requested */
+    /** @throws ExitException if a stop has been requested */
     public void check() {
         if (isRequested()) {
             throw ExitException.failed("stopped");
         }
     }
 
-    /** Whether a stop is requested within this time. An interrupt counts as one. */
+    /** Waits up to the given time and returns whether a stop was requested. An interrupt counts as a stop request. */
     public boolean comesWithin(Duration time) {
         try {
             return requested.await(time.toMillis(), TimeUnit.MILLISECONDS);

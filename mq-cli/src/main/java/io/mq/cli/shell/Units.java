@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes, time spans and times as people write them. What cannot be read is an {@link IllegalArgumentException}. */
+/**
+ * Parses and formats human-readable sizes, durations and times. Invalid input causes an
+ * {@link IllegalArgumentException}.
+ */
 public final class Units {
 
     private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
@@ -20,7 +23,7 @@ public final class Units {
 
     private Units() {}
 
-    /** Such as "1 message" and "2 messages". */
+    /** Formats a count with its noun, such as "1 message" or "2 messages". */
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
@@ -34,7 +37,7 @@ public final class Units {
         return BigDecimal.valueOf(Math.round(value * 10), 1).toPlainString();
     }
 
-    /** As in GNU's tools, 1MB is 1000 kB, and 1M and 1MiB are 1024 KiB. */
+    /** Parses a size in bytes. As in GNU tools, 1MB is 1000 kB, whereas 1M and 1MiB are 1024 KiB. */
     public static long parseSize(String text) {
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
@@ -64,7 +67,7 @@ public final class Units {
         return Duration.of(Long.parseLong(span.group(1)), unit);
     }
 
-    /** A time with its zone, or a span that counts back from now. */
+    /** Parses a timestamp with a zone offset, or a duration such as "90m" that means that long ago. */
     public static Instant parseTime(String text) {
         if (SPAN.matcher(text).matches()) {
             Instant then = Instant.now().minus(parseSpan(text));

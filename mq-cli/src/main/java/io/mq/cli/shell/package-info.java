@@ -1,2 +1,2 @@
-/** What a command has of the shell that runs it: input, output, files, signals and the exit status. */
+/** A command's interface to its environment: input, output, files, signals and exit status. */
 package io.mq.cli.shell;
