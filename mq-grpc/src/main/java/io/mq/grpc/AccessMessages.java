@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What is said about users, tokens and rules, as messages. */
+/** Converts users, tokens, access rules and quotas to and from protobuf messages. */
 final class AccessMessages {
 
     private AccessMessages() {}
@@ -58,7 +58,7 @@ final class AccessMessages {
                 .build();
     }
 
-    /** Of the one that is set: a name is never empty. */
+    /** Returns the subject for whichever of the two names is set. An empty name means that the field is not set. */
     static Subject subject(String user, String role) {
         if (user.isEmpty() == role.isEmpty()) {
             throw BrokerException.of(

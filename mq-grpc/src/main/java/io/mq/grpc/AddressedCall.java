@@ -9,9 +9,10 @@ import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * A call whose first request says which node serves it. That request is read here, and goes where the call goes.
+ * Routes a call by its first request, for example by the consumer group that the request names. This listener reads the
+ * first request, selects the serving node, and then hands over both the call and the request.
  *
- * <p>Everything happens on the thread that serves the caller's connection.
+ * <p>Confined to the event loop of the caller's connection.
  */
 final class AddressedCall extends ServerCall.Listener<InputStream> {
 
@@ -22,10 +23,10 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     private final Broker broker;
     private final Executor loop;
 
-    /** Who serves the call or passes it on; null before that is known. */
+    /** Serves or forwards the call. Null until the call has been routed. */
     private ForwardedCall call;
 
-    /** Whether the caller has said all before that. */
+    /** Whether the caller has half-closed, which may happen before the call has been routed. */
     private boolean isHalfClosed;
 
     private boolean isGone;
@@ -45,7 +46,9 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
         this.loop = loop;
     }
 
-    /** Asks for the first request a little later: it can only be read once there is somebody to hand it to. */
+    /**
+     * Requests the first message in a later task, because gRPC must register this listener before it can deliver one.
+     */
     void begin() {
         loop.execute(() -> caller.request(1));
     }
@@ -63,7 +66,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
             start(address, first);
             return;
         }
-        // Another node may have answered already that the topic or the group is there.
+        // Catch up before routing, because another node may already have confirmed that the topic or group exists.
         Context context = Context.current();
         var whenCaughtUp =
                 broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);

@@ -54,7 +54,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 
-/** The service that operators use. */
+/** Implements the gRPC service for operators: cluster administration and access control. */
 final class AdminService extends AdminServiceImplBase {
 
     private final String nodeId;

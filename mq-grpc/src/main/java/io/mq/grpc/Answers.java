@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** Sends what becomes of a call to its caller: an answer, or the status of what went wrong. */
+/** Completes unary calls by sending either the response or an error status. */
 final class Answers {
 
     private final EventLoops loops;
@@ -17,8 +17,8 @@ final class Answers {
     private final Supplier<CompletableFuture<Void>> caughtUp;
 
     /**
-     * @param caughtUp completes when this node knows all that was acknowledged before
-     * @param queries works out answers that take too long for a thread that serves sockets
+     * @param queries computes responses that take too long for an event loop
+     * @param caughtUp returns a future that completes when this node has applied all previously acknowledged writes
      */
     Answers(EventLoops loops, Executor queries, Supplier<CompletableFuture<Void>> caughtUp) {
         this.caughtUp = caughtUp;
@@ -27,9 +27,10 @@ final class Answers {
     }
 
     /**
-     * Answers when the call's future completes, on the thread that serves the caller's socket: what completes together,
-     * such as all messages of one round of the journal, is written together, and whoever completes it goes on with its
-     * own work. A caller that is gone by then is not told.
+     * Sends the response when the call's future completes, unless the caller has cancelled.
+     *
+     * <p>The response is written on the caller's event loop. Responses that complete together, such as those of one
+     * group commit, are therefore written together, and the thread that completes the future is not delayed.
      */
     <R, T> void send(
             StreamObserver<T> caller, Supplier<? extends CompletionStage<R>> call, Function<? super R, T> toProto) {
@@ -44,12 +45,12 @@ final class Answers {
         result.whenCompleteAsync((value, failure) -> send(server, value, failure, toProto), loop());
     }
 
-    /** The same for a future of the finished answer. */
+    /** Sends the response when the call's future completes. The future's value needs no conversion. */
     <T> void send(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> call) {
         send(caller, call, Function.identity());
     }
 
-    /** The event loop of the call on this thread. */
+    /** Returns the event loop of the current call. */
     Executor loop() {
         return loops.current();
     }
@@ -75,14 +76,16 @@ final class Answers {
     }
 
     /**
-     * Works the answer out elsewhere than on a thread that serves sockets, once this node knows all that was acknowledged
-     * before.
+     * Waits until this node has applied all previously acknowledged writes, then computes the response on the query
+     * thread and sends it.
      */
     <T> void compute(StreamObserver<T> caller, Supplier<T> call) {
         send(caller, () -> caughtUp.get().thenApplyAsync(done -> call.get(), queries));
     }
 
-    /** Answers with what may be large, and is read again where it has to wait for memory. */
+    /**
+     * Sends a response that may be large. If the response must wait for memory, it is discarded and read again later.
+     */
     <R, T> void sendLarge(
             StreamObserver<T> caller,
             Supplier<? extends CompletionStage<R>> reader,

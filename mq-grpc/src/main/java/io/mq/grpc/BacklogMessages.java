@@ -15,7 +15,7 @@ import io.mq.proto.ListQueuedMessagesResponse;
 import io.mq.proto.QueuedMessage;
 import java.util.List;
 
-/** Translates what people ask and are told about the messages of a group. */
+/** Converts the requests and responses of the calls that inspect or change a group's backlog. */
 final class BacklogMessages {
     private BacklogMessages() {}
 
@@ -53,7 +53,7 @@ final class BacklogMessages {
                 .build();
     }
 
-    /** About the memory that the response takes. */
+    /** Returns the approximate heap size of the response. */
     static int bytes(Listing listing) {
         return listing.messages().stream()
                 .mapToInt(listed -> listed.message().record().heapBytes()

@@ -16,7 +16,10 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishBatchResponse;
 import io.mq.proto.PublishStreamResponse;
 
-/** The calls that carry whole batches. Their messages are read and written raw. */
+/**
+ * Implements the calls that carry whole record batches: PublishStream, PublishBatch, Consume and Fetch. The batches are
+ * read and written as raw bytes, without protobuf objects.
+ */
 final class BatchCalls {
 
     private final Broker broker;
@@ -43,7 +46,7 @@ final class BatchCalls {
         this.consumeConfig = consumeConfig;
     }
 
-    /** The service, with these calls in the place of its own. */
+    /** Returns a copy of the service in which this class handles the batch calls. */
     ServerServiceDefinition in(ServerServiceDefinition service) {
         return new RawMethods(service)
                 .replace(
@@ -114,7 +117,7 @@ final class BatchCalls {
                 broker.memory().account(Share.JOURNAL),
                 shares,
                 onEnded));
-        // It may have stopped before the stream was there to be told.
+        // The node may have lost leadership before the new stream was registered.
         endAllUnlessLeading();
         return opened;
     }
@@ -135,14 +138,16 @@ final class BatchCalls {
                 PublishStreamMessages::toProto);
     }
 
-    /** Where this node takes no messages, ends all streams, for their clients to turn to the one that does. */
+    /**
+     * Ends all publish streams if this node can no longer accept publishes, so that clients reconnect to the leader.
+     */
     void endAllUnlessLeading() {
         if (!broker.leadership().isLeading() && !broker.takesMessagesAnywhere()) {
             streams.endAll(BrokerException.notLeading("this node does not lead, or no longer; call again"));
         }
     }
 
-    /** Ends all streams: the server stops. */
+    /** Ends all publish streams at shutdown. */
     void endAll() {
         streams.endAll("publish elsewhere or after its restart");
     }

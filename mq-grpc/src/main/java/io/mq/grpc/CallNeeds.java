@@ -10,21 +10,24 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What each call needs before it begins. A server does not start with one that nobody has thought about. */
+/**
+ * Defines the authorization that each gRPC method requires before a call may start. The server refuses to start if a
+ * method is not listed, so a new method cannot be left unprotected by accident.
+ */
 final class CallNeeds {
 
     private enum Need {
-        /** For probes. */
+        /** Requires no authentication. Intended for health probes. */
         NOTHING,
         A_USER,
         SIGHT_OF_CLUSTER,
-        /** A user, too; then the call asks its {@link Session}, which knows what each operation needs. */
+        /** Requires an authenticated user. The handler's {@link Session} then authorizes each operation. */
         ASKED_IN_CALL
     }
 
     private final Map<String, Need> byMethod = new HashMap<>();
 
-    /** Of services that are gRPC's own. */
+    /** The requirements of gRPC's built-in services, by service name. */
     private final Map<String, Need> byService = new HashMap<>();
 
     CallNeeds(boolean isReflectionOpen) {
@@ -98,7 +101,7 @@ final class CallNeeds {
                 .forEach(method -> byMethod.put(MethodDescriptor.generateFullMethodName(service, method), need));
     }
 
-    /** @throws IllegalStateException naming a call that is missing here */
+    /** @throws IllegalStateException if a method of these services has no requirement defined */
     void requireAll(Collection<ServerServiceDefinition> services) {
         services.stream()
                 .flatMap(service -> service.getMethods().stream())
@@ -121,7 +124,7 @@ final class CallNeeds {
         return need(method) == Need.NOTHING;
     }
 
-    /** @throws io.mq.core.error.BrokerException where the caller may not even begin the call */
+    /** @throws io.mq.core.error.BrokerException if the caller is not allowed to start the call */
     void requireAtTheDoor(String method, Session session) {
         switch (need(method)) {
             case A_USER, ASKED_IN_CALL -> session.requireUser();

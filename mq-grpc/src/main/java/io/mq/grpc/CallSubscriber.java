@@ -8,7 +8,7 @@ import io.mq.proto.Message;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The open Subscribe call of a client: takes messages while HTTP/2's flow control lets them through. */
+/** Delivers messages to an open Subscribe call, as fast as HTTP/2 flow control allows. */
 final class CallSubscriber implements MessageSubscriber {
 
     private final ServerCallStreamObserver<Message> call;
@@ -17,7 +17,7 @@ final class CallSubscriber implements MessageSubscriber {
     private final LargeMessages large;
     private final ConsumerPace pace;
 
-    /** @param socket the thread that serves the call's */
+    /** @param socket the event loop of the call's connection */
     CallSubscriber(
             ServerCallStreamObserver<Message> call,
             Optional<Executor> socket,
@@ -62,7 +62,7 @@ final class CallSubscriber implements MessageSubscriber {
     @Override
     public void end(BrokerException reason) {
         if (call.isCancelled()) {
-            // The client is gone, and its connection's event loop perhaps as well.
+            // The client has disconnected, and the connection's event loop may already have stopped.
             return;
         }
         call.onError(StatusMapping.toException(reason));

@@ -14,7 +14,10 @@ import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells the calls of consumers where their client is connected from; other calls have no use for it and pay nothing. */
+/**
+ * An interceptor that stores the client's address in the context of Subscribe, Consume and Join calls. Other calls do
+ * not need the address and skip this work.
+ */
 final class ClientAddress implements ServerInterceptor {
 
     private static final Context.Key<String> ADDRESS = Context.key("client-address");
@@ -24,13 +27,13 @@ final class ClientAddress implements ServerInterceptor {
             MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getJoinMethod().getFullMethodName());
 
-    /** The client of the call on this thread, as {@code host:port}; empty where it has no network address. */
+    /** Returns the current call's client address as {@code host:port}, or an empty string if there is none. */
     static String ofCurrentCall() {
         String address = ADDRESS.get();
         return address == null ? "" : address;
     }
 
-    /** The same of another call; empty where it has no use for it. */
+    /** Returns the client address of the given call, or empty if the address is not recorded for its method. */
     static Optional<String> ofCall(Context call) {
         return Optional.ofNullable(ADDRESS.get(call));
     }

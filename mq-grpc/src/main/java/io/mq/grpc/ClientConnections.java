@@ -6,7 +6,7 @@ import io.grpc.ServerTransportFilter;
 import io.mq.core.session.ClientConnection;
 import java.util.Optional;
 
-/** Gives each connection what sign-in keeps of it: its {@link ClientConnection} and its {@link GuessWatch}. */
+/** Attaches authentication state to each connection: a {@link ClientConnection} and a {@link GuessWatch}. */
 final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
@@ -19,7 +19,7 @@ final class ClientConnections extends ServerTransportFilter {
         this.outlets = outlets;
     }
 
-    /** Empty for a connection that was closed before it was ready. */
+    /** Returns the connection's login throttle, or empty if the connection closed before it became ready. */
     static Optional<GuessWatch> watchOf(ServerCall<?, ?> call) {
         return call.getAttributes().get(WATCH);
     }
@@ -38,7 +38,7 @@ final class ClientConnections extends ServerTransportFilter {
 
     @Override
     public void transportTerminated(Attributes attributes) {
-        // A connection whose handshake has failed was never ready.
+        // The attributes are missing if the handshake failed, because {@code transportReady} never ran.
         ClientConnection connection = attributes == null ? null : attributes.get(KEY);
         if (connection != null) {
             connection.close();

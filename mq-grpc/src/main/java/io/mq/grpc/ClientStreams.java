@@ -11,17 +11,17 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.function.Function;
 
 /**
- * What gRPC does not show of a client's connection: when a client takes some of a message, and how to end a call with
- * all that waits for its socket.
+ * Provides two HTTP/2 features of a client connection that gRPC does not expose: detecting that the client has read
+ * part of a message, and resetting a stream to discard its unsent data.
  *
- * <p>Confined to the thread that serves the connection.
+ * <p>Confined to the connection's event loop.
  */
 final class ClientStreams {
 
     private final Channel connection;
     private final SendRoom.Connection room;
 
-    /** Null until there was a call that may send large messages. */
+    /** Null until the connection's first call that may send large messages. */
     private Http2Connection.PropertyKey outletKey;
 
     ClientStreams(Channel connection, SendRoom.Connection room) {
@@ -30,10 +30,10 @@ final class ClientStreams {
     }
 
     /**
-     * Opens the outlet of a call that is just starting.
+     * Creates the outbound flow control for a call that is starting.
      *
-     * @param opener is given what resets the call's stream. To end the call with a status is not enough: that comes
-     *     behind the message, which stays in memory until the client reads it.
+     * @param opener receives an action that resets the call's stream. Closing the call with a status would not free
+     *     memory, because the status is queued behind the message that the client is not reading.
      */
     Outlet open(Function<Runnable, Outlet> opener) {
         ChannelHandlerContext context = connection.pipeline().context(Http2ConnectionHandler.class);
@@ -42,7 +42,7 @@ final class ClientStreams {
             outletKey = http2.connection().newKey();
             http2.decoder().frameListener(new Takings(http2));
         }
-        // A call starts while its headers are read.
+        // gRPC starts a call while it reads the call's headers, so the newest stream belongs to this call.
         int stream = http2.connection().remote().lastStreamCreated();
         Outlet outlet = opener.apply(() -> connection.eventLoop().execute(() -> reset(context, http2, stream)));
         http2.connection().stream(stream).setProperty(outletKey, outlet);
@@ -54,7 +54,7 @@ final class ClientStreams {
         context.flush();
     }
 
-    /** Hears from clients that they have taken something: they open their windows again. */
+    /** Listens for HTTP/2 window updates, which show that the client has read data from a stream. */
     private final class Takings extends Http2FrameListenerDecorator {
 
         private final Http2Connection streams;

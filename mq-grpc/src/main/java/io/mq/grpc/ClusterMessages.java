@@ -5,7 +5,7 @@ import io.mq.proto.ClusterNode;
 import io.mq.proto.ClusterShard;
 import io.mq.proto.ShardReplica;
 
-/** What is said about the cluster, as messages. */
+/** Converts cluster descriptions to protobuf messages. */
 final class ClusterMessages {
 
     private ClusterMessages() {}

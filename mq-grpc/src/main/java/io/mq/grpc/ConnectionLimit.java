@@ -12,15 +12,15 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Closes connections beyond a number, or beyond their memory share, as soon as they are accepted, before they cost anything. gRPC has no such limit of
- * its own; this sits in the listening channel, in front of what hands accepted connections to gRPC.
+ * Closes newly accepted connections that exceed the connection limit or the memory budget for connections. gRPC has no
+ * such limit. This handler runs in the listening channel ahead of gRPC, so a rejected connection costs almost nothing.
  */
 @Sharable
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = System.getLogger(ConnectionLimit.class.getName());
 
-    /** Measured on the heap, for an idle connection without TLS. */
+    /** The measured heap size of an idle connection without TLS. */
     static final int CONNECTION_BYTES = 6 << 10;
 
     private final int connectionsMax;
@@ -32,7 +32,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         this.connectionsMax = connectionsMax;
     }
 
-    /** Listening channels that keep to this limit, all together. */
+    /** Wraps a factory of listening channels, so that all its channels share this limit. */
     ChannelFactory<ServerChannel> applyTo(ChannelFactory<? extends ServerChannel> channels) {
         return () -> {
             ServerChannel channel = channels.newChannel();
@@ -57,7 +57,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             connection.unsafe().closeForcibly();
             return;
         }
-        // The last eighth is for calls on the connections that are open.
+        // Reserve the last eighth of the budget for calls on connections that are already open.
         if (!memory.tryAcquire(CONNECTION_BYTES, memory.limit() / 8 * 7)) {
             connections.decrementAndGet();
             LOG.log(Level.DEBUG, "Refused a connection: {0}", memory.refusal().getMessage());

@@ -24,10 +24,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/** Has each connection begin as its client does: with TLS or, where that is taken too, without. */
+/**
+ * Negotiates TLS or plaintext for each connection, depending on the first byte that the client sends. Used when the
+ * server accepts both on one port.
+ */
 final class ConnectionStart implements ProtocolNegotiator {
 
-    /** Until a client has sent something. TLS then gives it as long for the handshake. */
+    /** How long a new connection may take to send its first byte. The TLS handshake then has an equal timeout. */
     private static final long SILENCE_SECONDS_MAX = 10;
 
     private final ProtocolNegotiator tls;
@@ -59,7 +62,7 @@ final class ConnectionStart implements ProtocolNegotiator {
                 .sessionCacheSize(ServerTls.SESSIONS_MAX));
     }
 
-    /** For connections to other nodes. */
+    /** Creates the TLS context for outgoing connections to other nodes. */
     static SslContext context(NodeDialing dialing) {
         SslContextBuilder builder =
                 SslContextBuilder.forClient().keyManager(dialing.keyManager()).trustManager(dialing.trustManager());
@@ -99,7 +102,7 @@ final class ConnectionStart implements ProtocolNegotiator {
 
         private final GrpcHttp2ConnectionHandler http2;
 
-        /** By which gRPC sets its own handlers going. */
+        /** The negotiation event that starts gRPC's handlers. Held back until the protocol is known. */
         private Object start;
 
         private Future<?> timeout;
@@ -139,7 +142,8 @@ final class ConnectionStart implements ProtocolNegotiator {
             boolean isTls = bytes.getByte(bytes.readerIndex()) == ServerTls.HANDSHAKE;
             ChannelPipeline pipeline = context.pipeline();
             pipeline.replace(this, null, (isTls ? tls : plain).newHandler(http2));
-            // From the first handler on: TLS puts itself before the one that has taken this one's place.
+            // Fire from the head of the pipeline, because the TLS handler inserts itself ahead of the replacement
+            // handler.
             pipeline.fireUserEventTriggered(start);
             pipeline.fireChannelRead(bytes);
         }

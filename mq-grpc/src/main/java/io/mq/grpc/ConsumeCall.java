@@ -7,14 +7,15 @@ import io.mq.proto.ConsumeRequest;
 import java.util.function.Supplier;
 
 /**
- * A Consume call, which is a log's unless its first request says that it is a queue's.
+ * Dispatches a Consume call to the handler for its ack mode. The call reads a log unless its first request selects
+ * queue mode.
  *
- * <p>Confined to the thread that serves the call.
+ * <p>Confined to the call's event loop.
  */
 final class ConsumeCall implements StreamObserver<ConsumeRequest> {
-    /** Serves the call, and asks for each further request itself. */
+    /** Handles the call in one ack mode. The handler must request each further inbound message itself. */
     interface Mode extends StreamObserver<ConsumeRequest> {
-        /** The socket has taken what was sent. */
+        /** Called when the buffered responses have been written to the socket. */
         void drained();
 
         void cancelled();

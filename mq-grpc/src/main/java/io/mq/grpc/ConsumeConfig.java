@@ -6,16 +6,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What all Consume calls have in common.
+ * The settings and the scheduler that all Consume calls share.
  *
- * @param releaseTimeout how long a consumer may take to be through with a partition that it is to give up
- * @param scheduler runs what is due; nothing there takes long
+ * @param releaseTimeout how long a consumer may take to release a revoked partition
+ * @param scheduler runs heartbeats and timeouts; its tasks must be short
  */
 record ConsumeConfig(Duration heartbeatInterval, Duration releaseTimeout, ScheduledExecutorService scheduler) {
 
     /**
-     * While less than this waits for its socket, a consumer gets the next piece: it takes as long to send as the next
-     * one to read.
+     * A consumer is sent more data while fewer than this many bytes are buffered for its socket. Sending this amount
+     * takes about as long as reading the next chunk from the log.
      */
     static final int READY_BYTES = 256 << 10;
 

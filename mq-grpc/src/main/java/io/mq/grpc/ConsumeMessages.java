@@ -31,15 +31,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Translates what goes over a Consume call. */
+/** Converts the requests and responses of a Consume call. */
 final class ConsumeMessages {
 
     private ConsumeMessages() {}
 
     /**
-     * One subscription for each topic.
+     * Returns one subscription request for each topic in {@code init}.
      *
-     * @throws BrokerException {@link Reason#INVALID_FIELD}
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if {@code init} is invalid
      */
     static List<SubscribeRequest> requests(ConsumeInit init, String client) {
         require(!init.getTopicsList().isEmpty(), "topics", "must name at least one topic");
@@ -66,21 +66,21 @@ final class ConsumeMessages {
                 .toList();
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the condition is false */
     static void require(boolean condition, String field, String text) {
         if (!condition) {
             throw invalid(field, text);
         }
     }
 
-    /** The same request, in which a member of a group has a name. */
+    /** Returns the request, with a generated consumer id if it names a group but no consumer id. */
     static ConsumeInit named(ConsumeInit init, Session session) {
         return init.getConsumerId().isEmpty() && !init.getConsumerGroup().isEmpty()
                 ? init.toBuilder().setConsumerId(session.newConsumerId()).build()
                 : init;
     }
 
-    /** @param shards that the topics lie in; 0 where the consumer has no use for it */
+    /** @param shards the number of shards that hold the topics, or 0 if the consumer does not need the number */
     static ConsumeResponse ready(String consumerId, Duration heartbeatInterval, int shards) {
         return ConsumeResponse.newBuilder()
                 .setReady(ConsumeReady.newBuilder()

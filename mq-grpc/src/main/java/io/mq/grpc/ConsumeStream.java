@@ -28,14 +28,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 /**
- * An open Consume call that reads logs: a subscription for each topic, which share the call, its credit and what it owns. Sends while
- * the consumer has credit and its socket takes it, and reads its commits all the while.
+ * Handles a Consume call in log mode. The call has one subscription per topic, and the subscriptions share the
+ * consumer's credit. Batches are sent while the consumer has credit and the socket is writable. Commits are read even
+ * while sending is paused.
  *
- * <p>Safe for use by any thread: requests come on the socket's, batches on those of the subscriptions.
+ * <p>Thread-safe. Requests arrive on the event loop, and batches on the subscriptions' threads.
  */
 final class ConsumeStream implements ConsumeCall.Mode {
 
-    /** Commits under way and answers that the consumer has not read: beyond this it is read from no further. */
+    /** The stream stops reading requests when this many responses are pending or have not been read by the consumer. */
     private static final int ANSWERS_MAX = 1000;
 
     private final Session session;
@@ -50,27 +51,27 @@ final class ConsumeStream implements ConsumeCall.Mode {
     private final LargeMessages large = new LargeMessages();
     private final ConsumerPace pace;
 
-    /** Guarded by {@code this}, with all that follows. By topic. */
+    /** The subscriptions by topic. This field and the following ones are guarded by {@code this}. */
     private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
 
     private final ConsumerCredit credit = new ConsumerCredit();
     private final OwnedPartitions owned = new OwnedPartitions();
     private String group = "";
 
-    /** Null before the first request. */
+    /** Null until the {@code init} request arrives. */
     private Supply supply;
 
     private boolean hasEnded;
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** Requests that have no answer yet, and answers sent since the socket last took everything. */
+    /** The number of requests awaiting a response, plus the responses sent since the send buffer last drained. */
     private int answersDue;
 
     private boolean isReading;
 
     /**
-     * @param client the address of the consumer
-     * @param socket the thread that serves the call's
+     * @param client the consumer's address
+     * @param socket the event loop of the call's connection
      */
     ConsumeStream(
             Session session,
@@ -92,7 +93,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         this.pace = new ConsumerPace(this.session, config.scheduler(), this::resume);
     }
 
-    /** To be called once, before the call's first message. */
+    /** Starts reading requests. Must be called once, before the call's first message. */
     synchronized void begin() {
         call.disableAutoRequest();
         call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
@@ -102,7 +103,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         readOn();
     }
 
-    /** Asks for another request, if there is none asked for and the consumer reads its answers. */
+    /** Requests the next inbound message, unless one is already requested or too many responses are outstanding. */
     private void readOn() {
         if (!isReading && !hasEnded && answersDue < ANSWERS_MAX) {
             isReading = true;
@@ -110,7 +111,9 @@ final class ConsumeStream implements ConsumeCall.Mode {
         }
     }
 
-    /** Leaves the call to another mode, unless it has begun or ended. */
+    /**
+     * Gives up the call so that another mode can handle it. Returns false if this stream has already started or ended.
+     */
     synchronized boolean tryStandDown() {
         if (supply != null || hasEnded) {
             return false;
@@ -193,7 +196,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     private synchronized void sendHeartbeat() {
-        // A socket that is full shows well enough that the server is there.
+        // Skip the heartbeat if the send buffer is full. The queued data already shows that the server is alive.
         if (!hasEnded && call.isReady()) {
             Map<String, Map<PartitionId, Long>> ends = new LinkedHashMap<>();
             subscriptions.forEach((topic, subscription) -> ends.put(topic, subscription.ends()));
@@ -208,7 +211,8 @@ final class ConsumeStream implements ConsumeCall.Mode {
             if (group.isEmpty()) {
                 throw invalid("commit", "belongs to a consumer_group, and this stream was opened without one");
             }
-            // The stream of a shard also takes commits of what its consumer was sent by an earlier one.
+            // A per-shard stream also accepts commits for messages that an earlier stream delivered, so it checks only
+            // the partitions that it is sending in that generation.
             if (!(supply instanceof ShardSupply)
                     || owned.has(new Key(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
                 owned.requireSent(commit);
@@ -251,7 +255,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         }
     }
 
-    /** One topic's subscription to what all of them share. */
+    /** Receives one topic's batches and sends them on the shared call, using the shared credit. */
     private final class TopicSubscriber implements Subscriber {
 
         @Override
@@ -278,7 +282,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
             return socket;
         }
 
-        /** gRPC has copied what it was given to buffers of its own when it returns. */
+        /** Returns false, because gRPC copies the bytes into its own buffers before the send returns. */
         @Override
         public boolean keepsBytes() {
             return false;
@@ -344,7 +348,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         cancelled();
     }
 
-    /** A consumer that has nothing more to say leaves. */
+    /** Ends the subscriptions and the call when the consumer half-closes. */
     @Override
     public synchronized void onCompleted() {
         if (!hasEnded) {

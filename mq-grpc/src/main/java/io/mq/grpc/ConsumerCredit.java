@@ -6,8 +6,8 @@ import io.mq.proto.Credit;
 import java.util.Map;
 
 /**
- * What a consumer can still take. A batch is sent while something of both is left, so that one of any size fits; what
- * it takes too much is missing from the next credit.
+ * Tracks how many more messages and bytes a consumer is willing to receive. A batch is sent as long as both counts are
+ * positive, so a batch of any size can be delivered. A count may then go negative, which reduces the next credit.
  *
  * <p>Not thread-safe.
  */
@@ -16,7 +16,7 @@ final class ConsumerCredit {
     private long messages;
     private long bytes;
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} for a negative credit, or one that no number can hold */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the credit is negative or the total would overflow */
     void add(Credit more) {
         if (more.getMessages() < 0 || more.getBytes() < 0) {
             throw invalid("must not be negative, found %d messages and %d bytes"

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Has a consumer sent nothing while its user has read more than their quota.
+ * Pauses delivery to a consumer while its user is over the consume quota.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ConsumerPace {
 
@@ -17,7 +17,7 @@ final class ConsumerPace {
     private final Runnable resume;
     private final AtomicBoolean isPausing = new AtomicBoolean();
 
-    /** @param resume goes on sending, on whatever thread it likes */
+    /** @param resume resumes delivery after a pause; called on the timer's thread */
     ConsumerPace(Session session, ScheduledExecutorService timer, Runnable resume) {
         this.session = session;
         this.timer = timer;

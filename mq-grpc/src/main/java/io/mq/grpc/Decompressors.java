@@ -9,7 +9,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * The codecs in which clients may compress their requests: those that gRPC's specification names and its clients offer.
+ * The codecs that clients may use to compress requests. These are the codecs that the gRPC specification names and that
+ * gRPC clients offer.
  */
 enum Decompressors implements Decompressor {
     GZIP("gzip") {
@@ -46,8 +47,8 @@ enum Decompressors implements Decompressor {
     }
 
     /**
-     * Opened when it is first read: what is wrong with the first bytes would otherwise be found by gRPC's transport, for
-     * which it is a defect of the server.
+     * Returns a stream that opens the decompressor on the first read. Opening it eagerly would report a corrupt header
+     * inside gRPC's transport, which treats the exception as a server bug.
      */
     @Override
     public InputStream decompress(InputStream compressed) {

@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** A call that may be ended behind its handler's back, who notices nothing. */
+/** A call that can be closed without involving its handler. Later sends and closes by the handler are ignored. */
 final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** Guarded by {@code this}. */

@@ -23,8 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that serve sockets, on epoll where the platform has it. They are the server's own, so that an application
- * which is undeployed leaves none behind.
+ * The Netty event loops of the gRPC server, using epoll where available. The server owns these threads instead of using
+ * gRPC's shared ones, so that undeploying the application leaves no threads behind.
  */
 record EventLoops(
         EventLoopGroup acceptor,
@@ -47,12 +47,12 @@ record EventLoops(
                 isEpoll ? EpollSocketChannel::new : NioSocketChannel::new);
     }
 
-    /** The event loop whose thread this is; for another thread, one that runs things where they are. */
+    /** Returns the current thread's event loop, or a direct executor if the thread is not an event loop. */
     Executor current() {
         return ifCurrent().orElse(Runnable::run);
     }
 
-    /** The event loop whose thread this is; empty for another thread. */
+    /** Returns the current thread's event loop, or empty if the thread is not an event loop. */
     Optional<Executor> ifCurrent() {
         Optional<Executor> current = CURRENT.get();
         if (current == null) {
@@ -71,7 +71,7 @@ record EventLoops(
         return Optional.empty();
     }
 
-    /** The event loop whose thread this is, to serve more sockets on it; any of them for another thread. */
+    /** Returns the current thread's event loop, or any worker loop if the thread is not an event loop. */
     EventLoop near() {
         return current() instanceof EventLoop loop ? loop : workers.next();
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** The feeds of one consumer's call, one for each of its topics. Not thread-safe. */
+/** The fetch sessions of one consumer call, one per topic. Not thread-safe. */
 final class Feeds {
 
     private final Session session;

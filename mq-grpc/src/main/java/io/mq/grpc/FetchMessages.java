@@ -11,10 +11,10 @@ import io.mq.proto.PeekResponse;
 import java.time.Duration;
 import java.util.Map;
 
-/** Translates what is read on request. */
+/** Converts the requests and responses of Fetch and Peek. */
 final class FetchMessages {
 
-    /** A call that waits holds its place among the connection's calls. */
+    /** The wait is limited because a waiting call counts against the connection's limit on concurrent calls. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     static final int PEEK_BYTES_MAX = 1 << 20;
@@ -24,7 +24,7 @@ final class FetchMessages {
 
     private FetchMessages() {}
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if {@code bytes_max} or {@code wait} is out of range */
     static void requireValid(FetchRequest request) {
         requireWithin("bytes_max", request.getBytesMax(), FrameSize.MAX);
         if (wait(request).compareTo(WAIT_MAX) > 0) {
@@ -59,13 +59,13 @@ final class FetchMessages {
         });
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if {@code messages_max} is out of range */
     static int messagesMax(PeekRequest request) {
         requireWithin("messages_max", request.getMessagesMax(), PEEK_MESSAGES_MAX);
         return request.getMessagesMax() == 0 ? PEEK_MESSAGES : request.getMessagesMax();
     }
 
-    /** About the memory that the response takes. */
+    /** Returns the approximate heap size of the response. */
     static int bytes(Fetched fetched) {
         return fetched.messages().stream()
                 .mapToInt(message -> message.record().heapBytes())

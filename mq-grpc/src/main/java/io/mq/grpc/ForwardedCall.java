@@ -17,11 +17,11 @@ import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * A call that another node serves: what its caller sends goes there, and what comes back goes to the caller, as it is.
- * Nothing more is asked of the caller before the call has reached the other node, so that until then it can begin anew, at yet
- * another one. This node serves it itself where it has come to lead meanwhile.
+ * Proxies one call to the leader, relaying requests and responses unchanged. No further request is read from the caller
+ * until the call has reached the leader, so until then the call can be restarted at a different node. If this node
+ * becomes the leader in the meantime, it serves the call itself.
  *
- * <p>Everything happens on the thread that serves the caller's connection.
+ * <p>Confined to the event loop of the caller's connection.
  */
 final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
@@ -35,36 +35,37 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final Executor loop;
     private final ForwardedMessages requests;
 
-    /** What the caller was asked for to find out where the call goes; null where that was nothing, or has been passed on. */
+    /** The request that was read to route the call. Null if none was read, or once it has been handed over. */
     private InputStream first;
 
-    /** Null while there is no leader that is known. */
+    /** The outgoing call to the leader. Null while no leader is known. */
     private Onward onward;
 
     /** Null unless this node serves the call itself. */
     private RawCall.Reading<?> here;
 
-    /** Whether the caller has no more to say. */
+    /** Whether the request stream is half-closed, so that no more requests follow. */
     private boolean isHalfClosed;
 
-    /** What the caller is told where the other node ends the call well, because it was asked to; null unless it was. */
+    /** The error to report instead of OK after {@link #endLater} has half-closed the outgoing call. Otherwise null. */
     private StatusRuntimeException endReason;
 
-    /** Whether it was lost on the way to another node once, unread. */
+    /** Whether an attempt has already failed before it reached the leader. Only one such failure is retried. */
     private boolean hasMissed;
 
-    /** Whether it is a {@code Consume} call whose first request has yet to be passed on. */
+    /** Whether this is a {@code Consume} call whose first request has not been forwarded yet. */
     private boolean awaitsInit;
 
-    /** Whether it is a queue's stream, whose half-close would release the messages that its caller is working on. */
+    /** Whether this is a queue group stream. A half-close would release the leases that the worker is still using. */
     private boolean holdsLeases;
 
     private boolean hasEnded;
 
     /**
-     * Created on the thread that serves the caller's connection, in the call's context.
+     * Must be called on the event loop of the caller's connection, in the call's gRPC context.
      *
-     * @param first a {@linkplain RawBytes#kept kept} message of the caller's, or null
+     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     *     been read
      */
     ForwardedCall(
             ServerMethodDefinition<?, ?> method,
@@ -94,19 +95,19 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         return method.getMethodDescriptor();
     }
 
-    /** Where the call goes, or is going to; null while that is not known. */
+    /** Returns the link to the node that the call is forwarded to, or null if no leader is known. */
     LeaderConnection.Link link() {
         return onward == null ? null : onward.link;
     }
 
-    /** Begins the call at another node, instead of where it was about to begin. */
+    /** Starts the call at the given node, cancelling any earlier attempt. */
     void passOn(LeaderConnection.Link link) {
         giveUpAttempt();
         context.run(() -> onward = new Onward(link));
         onward.start();
     }
 
-    /** Waits for a leader again. The call has not reached the one before. */
+    /** Cancels the current attempt, if any. The attempt must not have reached its node yet. */
     void giveUpAttempt() {
         if (onward != null) {
             ClientCall<InputStream, InputStream> call = onward.call;
@@ -115,7 +116,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** Has this node serve the call. It has not reached another one. */
+    /** Serves the call on this node. The call must not have reached another node. */
     void serveHere() {
         giveUpAttempt();
         context.run(() -> {
@@ -140,8 +141,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     }
 
     /**
-     * Ends a stream, for this reason, once the other node has answered what it was sent. A single request is answered
-     * first.
+     * Ends the call gracefully with the given error. A stream of requests is half-closed first, so that the leader can
+     * respond to the requests that it has received. Server-streaming calls and queue group streams end immediately.
+     * Unary calls are left to complete.
      */
     void endLater(StatusRuntimeException reason) {
         MethodType type = caller.getMethodDescriptor().getType();
@@ -155,7 +157,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** Ends the call, wherever it is. */
+    /** Ends the call immediately with the given error, and cancels the outgoing call if there is one. */
     void endNow(StatusRuntimeException reason) {
         if (!hasEnded) {
             ended();
@@ -225,7 +227,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** Nothing is left to do for the caller, who has all its answers or does not want them. */
+    /** Releases the call's resources after the call has completed or the caller has cancelled it. */
     private void gone() {
         if (!hasEnded) {
             ended();
@@ -241,7 +243,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** What the caller sends. */
+    /** Relays the caller's requests to the leader. */
     private final class Requests extends ForwardedMessages {
 
         Requests() {
@@ -264,16 +266,16 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** The call at the other node. */
+    /** One attempt to make the outgoing call to the leader. Relays the leader's responses to the caller. */
     private final class Onward extends ClientCall.Listener<InputStream> {
 
         private final LeaderConnection.Link link;
         private final ClientCall<InputStream, InputStream> call;
 
-        /** Whether the next answer has been asked for and is not here yet. */
+        /** Whether the next response has been requested but has not arrived yet. */
         private boolean isAnswerAsked;
 
-        /** Whether the other node has been told of the call, or may have been. */
+        /** Whether the leader may have received the call. */
         private boolean isReached;
 
         private boolean isClosed;
@@ -294,7 +296,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             askForAnswer();
         }
 
-        /** Once, when there is a connection to the other node and the call is on it. */
+        /**
+         * Starts relaying requests once the call has a stream on a connection to the leader. Repeated calls do nothing.
+         */
         private void reached() {
             if (isReached) {
                 return;
@@ -375,7 +379,10 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             }
         }
 
-        /** One answer at a time waits for the caller's socket, in the {@link SendBuffers} like any other response. */
+        /**
+         * Requests the next response if the caller is ready. Only one response at a time waits for the caller's socket,
+         * and it is charged to the {@link SendBuffers} like any other response.
+         */
         private void askForAnswer() {
             if (!isAnswerAsked && !isOver() && caller.isReady()) {
                 isAnswerAsked = true;

@@ -6,10 +6,10 @@ import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * The requests of a forwarded call: the next one is asked for when the other node has taken the last, and while less than
- * half of the forwarding share is in use.
+ * Relays the requests of a forwarded call with back-pressure. The next request is read only when the outgoing call is
+ * ready for it and less than half of the forwarding memory budget is in use.
  *
- * <p>Confined to the thread that serves the call.
+ * <p>Confined to the call's event loop.
  */
 abstract class ForwardedMessages {
 
@@ -17,12 +17,12 @@ abstract class ForwardedMessages {
     private final ForwardedFigures figures;
     private final Runnable resume;
 
-    /** Whether the next message has been asked for and is not here yet. */
+    /** Whether the next request has been asked for but has not arrived yet. */
     private boolean isAsked;
 
     private boolean hasStopped;
 
-    /** What the receiver was handed and may not have taken yet; charged to {@link #memory}. */
+    /** The bytes passed to the outgoing call that may still be in its send buffer. Charged to {@link #memory}. */
     private int held;
 
     ForwardedMessages(MemoryAccount memory, ForwardedFigures figures, Executor loop) {
@@ -37,7 +37,9 @@ abstract class ForwardedMessages {
 
     abstract void send(InputStream message);
 
-    /** Asks for the next message, if none is asked for and there is room; to be called when there may be. */
+    /**
+     * Requests the next message if the outgoing call is ready and memory is available. Call whenever either changes.
+     */
     void flow() {
         if (!isReceiverReady()) {
             return;
@@ -49,7 +51,7 @@ abstract class ForwardedMessages {
         }
     }
 
-    /** @return false where the share is full, and the message was not handed over */
+    /** Sends a request on the outgoing call. Returns false, without sending, if the memory budget is exhausted. */
     boolean handOver(InputStream message, int bytes) {
         isAsked = false;
         if (!memory.tryAcquire(bytes)) {
@@ -62,12 +64,12 @@ abstract class ForwardedMessages {
         return true;
     }
 
-    /** Asks for nothing more. */
+    /** Stops reading requests from the caller. */
     void stop() {
         hasStopped = true;
     }
 
-    /** The receiver has taken everything, or is gone. */
+    /** Releases the charged memory. Called when the outgoing call has drained its buffer or has ended. */
     void release() {
         if (held > 0) {
             int released = held;

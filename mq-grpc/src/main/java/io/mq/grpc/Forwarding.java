@@ -33,42 +33,47 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Passes calls on to the node that leads what they are about, message by message and unread. While none is known, a call waits for one, but
- * not for long, and nothing of it is read meanwhile. A call that was passed on once is not passed on again: it fails, and
- * its client, which is told so, calls once more.
+ * Forwards calls to the leader of the relevant shard, message by message and without parsing them. While no leader is
+ * known, a call waits for a short time and its requests are not read. A call is forwarded at most once. If the
+ * receiving node is not the leader either, the call fails with an error that asks the client to retry.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Forwarding extends ServerTransportFilter implements Closeable {
 
-    /** Says that a call comes from another node, and from which. */
+    /** The header that marks a call as forwarded. Its value is the id of the forwarding node. */
     static final Metadata.Key<String> FORWARDED_BY =
             Metadata.Key.of("mq-forwarded-by", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Says whose call it is, as {@code host:port}. */
+    /** The header that carries the original client's address, as {@code host:port}. */
     static final Metadata.Key<String> FORWARDED_FOR =
             Metadata.Key.of("mq-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Attributes.Key<LeaderConnections> CONNECTIONS = Attributes.Key.create("leader-connections");
 
     /**
-     * Calls of all clients that may wait for a leader. Of each, what has arrived waits unread, which HTTP/2 bounds by a
-     * stream's window, 1 MiB; few are as large.
+     * The maximum number of calls, over all clients, that may wait for a leader. HTTP/2 limits each call's unread data
+     * to the stream window of 1 MiB, and few calls come close to that.
      */
     private static final int WAITING_MAX = 2_000;
 
-    /** Of a call; what its client does not read waits here. Enough for 100 MB/s where the leader is 1 ms away. */
+    /**
+     * The flow control window of a forwarded call, which bounds the responses that this node buffers for a slow client.
+     * It allows 100 MB/s when the leader is 1 ms away.
+     */
     private static final int WINDOW_BYTES = 128 << 10;
 
-    /** Room for the details of errors. */
+    /** Large enough for the error details in a call's trailers. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** The shortest that gRPC allows. A leader that is frozen is found out by the cluster before, as a rule. */
+    /** The shortest keepalive interval that gRPC allows. The cluster usually detects a hung leader sooner. */
     private static final long KEEPALIVE_SECONDS = 10;
 
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
 
-    /** A client that calls seldom needs no connection in between. */
+    /**
+     * An idle connection to the leader is closed after this time, because a client that rarely calls does not need it.
+     */
     private static final long IDLE_SECONDS = 60;
 
     private static final long CLOSE_MILLIS_MAX = 1_000;
@@ -85,10 +90,10 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     private final ThreadPoolExecutor lookups = lookups();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** Of clients that have made a call that was passed on. */
+    /** The leader connections of all clients that have had a call forwarded. */
     private final Set<LeaderConnection> connections = ConcurrentHashMap.newKeySet();
 
-    /** @param dialing empty where the nodes have no certificates */
+    /** @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates */
     Forwarding(Broker broker, SignedCalls calls, EventLoops loops, GrpcConfig config, Optional<NodeDialing> dialing) {
         this.broker = broker;
         this.nodeId = broker.status().nodeId();
@@ -106,7 +111,7 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
                 .forEach(connection -> connection.loop().execute(connection::leadershipChanged));
     }
 
-    /** Looks up the addresses of nodes that have names, which may take long; there is a thread only meanwhile. */
+    /** Creates the executor for DNS lookups, which may block for a long time. Its thread exits when idle. */
     private static ThreadPoolExecutor lookups() {
         ThreadPoolExecutor lookups =
                 new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -139,12 +144,12 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
         }
     }
 
-    /** The method, as it is where the node serves it that leads the catalog. */
+    /** Returns a variant of the method that forwards each call to the leader of the catalog's shard. */
     ServerMethodDefinition<?, ?> of(ServerMethodDefinition<?, ?> method) {
         return raw(method, (call, headers) -> start(method, call, headers, broker.leadership(), null));
     }
 
-    /** The method, as it is where its requests say which node serves it. */
+    /** Returns a variant of the method that routes each call by its first request. */
     ServerMethodDefinition<?, ?> addressed(ServerMethodDefinition<?, ?> method) {
         return raw(method, (call, headers) -> {
             AddressedCall addressed = new AddressedCall(method, call, headers, this, broker, loops.current());
@@ -159,9 +164,10 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     }
 
     /**
-     * Has a call served by the node that leads a shard, which may be this one.
+     * Starts a call at the leader of a shard, which may be this node.
      *
-     * @param first a {@linkplain RawBytes#kept kept} message of the caller's, or null
+     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     *     been read
      */
     ForwardedCall start(
             ServerMethodDefinition<?, ?> method,
@@ -178,7 +184,7 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
                             .formatted(from))));
             return call;
         }
-        // Before the leader is looked up: who is in here is told of every change after that.
+        // Register the connection before looking up the leader, so that it misses no leader change.
         connections.add(connection);
         connection.begin(call);
         return call;
@@ -204,7 +210,7 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
                 .build();
     }
 
-    /** Has the headers of a call to another node say whose it is. */
+    /** Adds the caller's identity and address, and this node's id, to the headers of a call to another node. */
     void sign(Metadata headers, Session session, Optional<String> client) {
         session.passedOn().ifPresent(who -> {
             headers.discardAll(SignedCalls.AUTHORIZATION);
@@ -223,12 +229,15 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
         return figures;
     }
 
-    /** What the leader was sent and has not taken yet, of all calls. */
+    /** Returns the memory budget, shared by all calls, for forwarded requests that are still in send buffers. */
     MemoryAccount memory() {
         return broker.memory().account(Share.FORWARDING);
     }
 
-    /** @return whether one more call may wait, which then has to say when it does not any more */
+    /**
+     * Counts one more call as waiting for a leader, or returns false if too many are waiting. After a successful call,
+     * {@link #waitIsOver} must be called.
+     */
     boolean tryWait() {
         if (waiting.incrementAndGet() <= WAITING_MAX) {
             return true;
@@ -247,14 +256,14 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
                         .retryAfter(BUSY_RETRY));
     }
 
-    /** Refuses calls that wait, and has streams end once they are answered: the server stops. */
+    /** Starts the shutdown. Rejects waiting calls, and ends forwarded streams after their outstanding responses. */
     void endAll() {
         StatusRuntimeException reason =
                 StatusMapping.toException(BrokerException.shuttingDown("call another, or this one after its restart"));
         connections.forEach(connection -> connection.run(() -> connection.endAll(reason)));
     }
 
-    /** Ends what has not ended. */
+    /** Ends all remaining forwarded calls immediately. */
     @Override
     public void close() {
         connections.forEach(

@@ -3,37 +3,37 @@ package io.mq.grpc;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How many frames a publish stream may have unanswered. A frame takes the journal's time however small it is, and
- * everybody waits for all that came before: so a stream alone has enough for its throughput, and many have so few that
- * all of them together are answered soon.
+ * Limits the number of unacknowledged frames per publish stream. Every frame costs journal time, however small it is,
+ * and delays all later commands. A single stream therefore gets enough frames for full throughput, while many streams
+ * get few frames each, which keeps latency low.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class FrameShares {
 
-    /** What a stream alone may have. */
+    /** The per-stream limit when few streams are busy. */
     static final int MAX = 512;
 
-    /** What each may have, however many there are. */
+    /** The lowest per-stream limit, however many streams are busy. */
     static final int MIN = 16;
 
-    /** What they share. */
+    /** The total number of frames that is divided among the busy streams. */
     private static final int ALL = 1024;
 
-    /** Streams that have unanswered frames. */
+    /** The number of streams that have unacknowledged frames. */
     private final AtomicInteger busy = new AtomicInteger();
 
-    /** A stream has its first unanswered frame. */
+    /** Called when a stream goes from zero to one unacknowledged frame. */
     void began() {
         busy.incrementAndGet();
     }
 
-    /** A stream has no unanswered frame any more. */
+    /** Called when a stream's last outstanding frame has been acknowledged. */
     void ended() {
         busy.decrementAndGet();
     }
 
-    /** What each stream may have now. */
+    /** Returns the current per-stream limit on unacknowledged frames. */
     int each() {
         return Math.max(MIN, Math.min(MAX, ALL / Math.max(1, busy.get())));
     }

@@ -3,17 +3,17 @@ package io.mq.grpc;
 import java.util.function.BooleanSupplier;
 
 /**
- * How much a consumer is sent at a time. Doubles with each piece that its socket takes, and is small while the memory for
- * unsent responses is short.
+ * Adapts the number of bytes that a consumer is sent in one response. The size doubles each time the socket drains, and
+ * stays at the minimum while memory for unsent responses is low.
  *
- * <p>Not thread-safe; its stream guards it.
+ * <p>Not thread-safe. Guarded by the lock of the owning stream.
  */
 final class FrameSize {
 
-    /** What every consumer gets without asking: small messages are cheap in pieces of this size already. */
+    /** The initial size, which is already large enough to deliver small messages efficiently. */
     static final int MIN = 64 << 10;
 
-    /** More makes nothing faster, and others wait longer for the socket. */
+    /** Larger responses do not increase throughput, and make other calls wait longer for the socket. */
     static final int MAX = 1 << 20;
 
     private final BooleanSupplier isMemoryShort;
@@ -23,19 +23,22 @@ final class FrameSize {
         this.isMemoryShort = isMemoryShort;
     }
 
-    /** The size of the next piece, for a consumer that is ready for it. */
+    /** Returns the maximum size in bytes of the next response. */
     int next() {
         return isMemoryShort.getAsBoolean() ? MIN : size;
     }
 
-    /** A piece was sent; says whether the socket took it at once. */
+    /**
+     * Records a sent response. The size grows if the response was at least half full and the socket accepted it at
+     * once.
+     */
     void sent(int bytes, boolean isTaken) {
         if (isTaken && bytes >= size / 2) {
             drained();
         }
     }
 
-    /** The socket has taken what was sent. */
+    /** Doubles the size. Called when the send buffer has drained. */
     void drained() {
         size = Math.min(MAX, size * 2);
     }

@@ -13,7 +13,7 @@ import io.mq.proto.GroupMember;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates what is said about consumer groups. */
+/** Converts consumer group descriptions and settings to and from protobuf messages. */
 final class GroupMessages {
 
     private GroupMessages() {}

@@ -11,14 +11,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Where the server listens and what it lets a client do.
+ * The listen addresses, limits and timeouts of the gRPC server.
  *
- * @param messageBytesMax the largest message of an application; a call's frame may be larger by what surrounds it
- * @param resetsPerConnectionMax calls that one connection may reset within {@link #RESET_WINDOW}
- * @param shutdownGrace how long calls in flight may take to finish
- * @param heartbeatInterval how often a consumer hears from the server at the least
- * @param releaseTimeout how long a consumer may take to give up a partition
- * @param isReflectionOpen whether that needs no user
+ * @param messageBytesMax the maximum size of an application message; a gRPC request may be larger by its framing and
+ *     other fields
+ * @param resetsPerConnectionMax the number of calls that one connection may reset within {@link #RESET_WINDOW}
+ * @param shutdownGrace how long in-flight calls may take to finish at shutdown
+ * @param heartbeatInterval the interval between heartbeats to a consumer
+ * @param releaseTimeout how long a consumer may take to release a revoked partition
+ * @param isReflectionOpen whether server reflection is available without authentication
  */
 public record GrpcConfig(
         List<InetSocketAddress> addresses,
@@ -35,7 +36,7 @@ public record GrpcConfig(
 
     static final Duration RESET_WINDOW = Duration.ofSeconds(10);
 
-    /** Names, numbers and framing around the bytes that {@link #messageBytesMax} counts. */
+    /** The allowance for a request's framing and other fields, in addition to {@link #messageBytesMax}. */
     private static final int FRAME_OVERHEAD_BYTES = 1 << 20;
 
     public static GrpcConfig from(Configuration configuration) {

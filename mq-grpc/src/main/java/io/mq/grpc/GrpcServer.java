@@ -37,27 +37,27 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The listening gRPC server of a node: transport, limits and services. */
+/** The gRPC server of a node. Sets up the transport, the limits and the services, and shuts them down in order. */
 public final class GrpcServer implements Closeable {
 
     private static final Logger LOG = System.getLogger(GrpcServer.class.getName());
 
-    /** A client may ask whether the server is there as often as this; gRPC closes connections that ask more often. */
+    /** The shortest interval between a client's keepalive pings. gRPC closes connections that ping more often. */
     private static final Duration CLIENT_KEEPALIVE_MIN = Duration.ofSeconds(1);
 
-    /** What is cancelled or has only to be told ends within this, unless something hangs. */
+    /** The timeout for each shutdown step after the grace period. These steps are quick unless a thread hangs. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a stream may go on that has become forbidden, at the most. */
+    /** How often the server looks for open streams that are no longer authorized, and ends them. */
     private static final Duration LOST_SESSIONS_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How much goes to a socket in one system call. With Netty's 64 KiB, delivery costs both sides a quarter more processor
-     * time; more gains nothing, and stays in memory for a client that has stopped reading.
+     * Bounds the bytes written to a socket in one system call. With Netty's default of 64 KiB, delivery costs both
+     * sides 25% more CPU time. Larger values gain nothing, and hold more memory for a client that has stopped reading.
      */
     private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
-    /** Channelz answers lists in pages of this size. */
+    /** The page size of Channelz list responses. */
     private static final int CHANNELZ_PAGE = 100;
 
     private final Broker broker;
@@ -94,7 +94,7 @@ public final class GrpcServer implements Closeable {
         this.shutdownGrace = shutdownGrace;
     }
 
-    /** @throws StartupException where an address cannot be listened on */
+    /** @throws StartupException if the server cannot listen on one of its addresses */
     public static GrpcServer start(GrpcConfig config, Broker broker, Sessions sessions, NodeTls tls) {
         EventLoops loops = EventLoops.start();
         ScheduledExecutorService queries = queries();
@@ -172,7 +172,7 @@ public final class GrpcServer implements Closeable {
             thread.setDaemon(true);
             return thread;
         });
-        // Or a consumer that is gone would stay in memory until its next heartbeat was due.
+        // Otherwise a cancelled heartbeat task would keep a disconnected consumer in memory until the task was due.
         queries.setRemoveOnCancelPolicy(true);
         return queries;
     }
@@ -200,8 +200,8 @@ public final class GrpcServer implements Closeable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    /** What each node answers for itself. */
-    @SuppressWarnings("deprecation") // Clients of the older reflection protocol are still about.
+    /** Returns the services that every node serves itself. Their calls are never forwarded. */
+    @SuppressWarnings("deprecation") // Some clients still use the v1alpha reflection protocol.
     private static List<ServerServiceDefinition> localServices(
             AdminService admin, HealthReporter health, LastingCalls lasting) {
         return Stream.of(
@@ -226,7 +226,7 @@ public final class GrpcServer implements Closeable {
         return addresses.stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(" and "));
     }
 
-    /** Where the server listens, IPv6 first, with the ports that were taken where 0 was asked for. */
+    /** Returns the bound addresses, IPv6 first. If port 0 was configured, they contain the actual ports. */
     public List<InetSocketAddress> addresses() {
         return server.getListenSockets().stream()
                 .map(InetSocketAddress.class::cast)
@@ -234,7 +234,7 @@ public final class GrpcServer implements Closeable {
                 .toList();
     }
 
-    /** Takes no more calls, ends subscriptions, lets other calls finish for the configured time, and stops. */
+    /** Rejects new calls, ends subscriptions, waits up to the grace period for other calls to finish, and stops. */
     @Override
     public void close() {
         health.stop();
@@ -247,7 +247,7 @@ public final class GrpcServer implements Closeable {
             if (!server.awaitTermination(shutdownGrace.toNanos(), TimeUnit.NANOSECONDS)) {
                 server.shutdownNow().awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             }
-            // The client of a subscription may be gone before it: its end still writes to where the connection was.
+            // A subscription can outlive its connection, and still uses the connection's event loop when it ends.
             broker.drained().get(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             server.shutdownNow();

@@ -19,7 +19,7 @@ import jakarta.ejb.TransactionManagementType;
 import jakarta.inject.Inject;
 import java.util.stream.Collectors;
 
-/** Starts the gRPC server with the application and stops it before the broker goes. */
+/** Starts the gRPC server with the application, and stops it before the broker stops. */
 @Singleton
 @Startup
 @DependsOn("mq-ejb.jar#BrokerBean")

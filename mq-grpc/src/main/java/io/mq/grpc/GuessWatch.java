@@ -10,28 +10,35 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stops reading from a connection that brings nothing but guesses, and closes it later. Even a refusal costs the work of a whole
- * call, and a guesser whose connection was closed at once would cost a handshake next.
+ * Throttles a connection that has sent only failed logins: stops reading from it, and closes it after a delay.
+ * Rejecting each attempt would cost as much as a whole call. Closing immediately would only make the attacker
+ * reconnect, which costs a handshake.
  *
- * <p>Belongs to the thread of the connection's socket.
+ * <p>Confined to the connection's event loop.
  */
 final class GuessWatch extends ChannelOutboundHandlerAdapter {
 
-    /** Far more than a person tries on one connection. A program with an outdated password sends the same one each time. */
+    /**
+     * The number of distinct wrong credentials that triggers the throttle. A person tries far fewer on one connection,
+     * and a program with an outdated password always sends the same one.
+     */
     static final int GUESSES_MAX = 20;
 
-    /** The longest that an address has to wait between two passwords. */
+    /** The delay before closing. Equals the longest wait that the login throttle imposes on an address. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Channel socket;
 
-    /** The hash codes of the credentials that were refused. */
+    /** The hash codes of the rejected credentials. */
     private final Set<Integer> guesses = new HashSet<>();
 
-    /** A proxy's connection may carry a guesser's calls between those of others, and is read on. */
+    /**
+     * Whether any call on this connection was accepted. The connection is then never throttled, because it may belong
+     * to a proxy that mixes an attacker's calls with legitimate ones.
+     */
     private boolean hasServed;
 
-    /** Null while the socket is read. */
+    /** The scheduled close. Null unless the connection is being throttled. */
     private Future<?> closing;
 
     GuessWatch(Channel socket) {
@@ -45,7 +52,7 @@ final class GuessWatch extends ChannelOutboundHandlerAdapter {
         guesses.add(authorization.hashCode());
         if (guesses.size() >= GUESSES_MAX) {
             socket.config().setAutoRead(false);
-            // Closing from here passes by HTTP/2, which would wait for open calls.
+            // Close from the head of the pipeline to bypass the HTTP/2 handler, which would wait for open calls.
             ChannelHandlerContext first = socket.pipeline().addFirst(this).context(this);
             Future<?> timer = socket.eventLoop()
                     .schedule(
@@ -59,7 +66,10 @@ final class GuessWatch extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** A call was let in, perhaps one whose password was still being checked when reading stopped. */
+    /**
+     * Records an accepted call and lifts the throttle. The throttle may have started while the call's password was
+     * being checked.
+     */
     void served() {
         hasServed = true;
         if (closing != null && closing.cancel(false)) {
@@ -69,7 +79,7 @@ final class GuessWatch extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** TLS and HTTP/2 ask for more by themselves, and are not heard. */
+    /** Ignores read requests, which the TLS and HTTP/2 handlers issue even when auto-read is off. */
     @Override
     public void read(ChannelHandlerContext context) {}
 }

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps {@code grpc.health.v1} telling what the broker says of itself, as a whole and for the service. */
+/** Publishes the broker's readiness through {@code grpc.health.v1}, for the whole server and for the queue service. */
 final class HealthReporter {
 
-    /** How old the answer may be; asking the broker costs next to nothing. */
+    /** How often the status is refreshed. Checking the broker's health is very cheap. */
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final HealthStatusManager manager = new HealthStatusManager();
@@ -44,7 +44,7 @@ final class HealthReporter {
         manager.setStatus(MessageQueueServiceGrpc.SERVICE_NAME, status);
     }
 
-    /** Says NOT_SERVING from now on, whatever the broker says. */
+    /** Reports NOT_SERVING from now on, regardless of the broker's health. */
     synchronized void stop() {
         if (!isStopped) {
             isStopped = true;

@@ -8,25 +8,30 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a password guesser waiting for each refusal. A connection has only so many open calls, so the guesser cannot send the next
- * ones meanwhile, and the threads that serve sockets stay free for others.
+ * Delays the error responses to throttled logins, to slow down password guessing. A connection has a limited number of
+ * concurrent calls, so the delay blocks further attempts and keeps the event loops free for other clients.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class HeldRefusals {
 
-    /** Somebody who has mistyped is still told why before a usual deadline, and a stopping node does not wait long. */
+    /**
+     * The longest delay. Short enough that the error arrives within a typical deadline and does not hold up a shutdown.
+     */
     static final Duration HOLD_MAX = Duration.ofSeconds(3);
 
-    /** Each held call keeps a few kilobytes; those beyond this number are refused at once. */
+    /**
+     * The maximum number of delayed calls, since each holds a few kilobytes. Further calls are rejected immediately.
+     */
     static final int HELD_MAX = 4_000;
 
     private final Semaphore room = new Semaphore(HELD_MAX);
 
     /**
-     * Refuses a call whose sign-in has failed; late, where the caller has to wait anyway.
+     * Rejects a call that failed authentication. The rejection is delayed if the error has a retry-after time, because
+     * the caller must then wait anyway.
      *
-     * @param loop of the call's socket
+     * @param loop the call's event loop
      */
     void refuse(Throwable reason, ScheduledExecutorService loop, Runnable endCall) {
         Optional<Duration> wait = reason instanceof BrokerException refusal ? refusal.retryAfter() : Optional.empty();

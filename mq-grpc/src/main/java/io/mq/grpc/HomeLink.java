@@ -18,31 +18,32 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The Join call of a {@link StandIn} at its group's home: one after the other, as the home moves.
+ * Maintains the Join call from a proxy member ({@link StandIn}) to the group coordinator. Opens a new call whenever the
+ * current one fails or the coordinator moves.
  *
- * <p>Confined to the thread that serves the stand-in's client, but for {@link #leadershipChanged}.
+ * <p>Confined to the event loop of the proxy member's client, except for {@link #leadershipChanged}.
  */
 final class HomeLink {
 
-    /** As long as any call waits for a leader. */
+    /** The timeout of the first join. Equals the time that any other call waits for a leader. */
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
 
-    /** For several elections in a row. After it, the client may do better at another node. */
+    /** The timeout of a rejoin, long enough for several elections. After that, the client should try another node. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final long RETRY_MILLIS_MIN = 50;
 
-    /** Well within the time for which a new home waits for members. */
+    /** The longest backoff. Well below the time that a new coordinator waits for members to rejoin. */
     private static final long RETRY_MILLIS_MAX = 400;
 
     interface Member {
 
-        /** The partitions that it reads. */
+        /** Returns the partitions that the member is reading, with their positions. */
         List<Position> held();
 
         void received(ConsumeResponse response);
 
-        /** No home takes the member, and no call follows. */
+        /** Called when joining has failed permanently. The link makes no further attempt. */
         void refused(BrokerException reason);
     }
 
@@ -54,7 +55,7 @@ final class HomeLink {
     private final Member member;
     private final Leadership leadership;
 
-    /** Null between two of them. */
+    /** The current Join call. Null between attempts. */
     private Call call;
 
     private long patienceEndNanos = System.nanoTime() + FIRST_PATIENCE.toNanos();
@@ -99,23 +100,23 @@ final class HomeLink {
 
     private ConsumeInit rejoining() {
         List<Position> held = member.held();
-        // The client may have given this node up and joined by another, which must not be ended for it.
+        // Yield to an existing member with the same id, because the client may have rejoined through another node.
         ConsumeInit.Builder again =
                 init.toBuilder().setRejoin(Rejoin.newBuilder().addAllHeld(held).setYields(true));
-        // Partitions that were added meanwhile are read from their oldest message.
+        // Clear the start position, so that partitions added in the meantime are read from their oldest message.
         return init.getConsumerGroup().isEmpty() && !held.isEmpty()
                 ? again.clearStart().build()
                 : again.build();
     }
 
-    /** What is said between two calls is lost: a rejoin says all that the next home needs. */
+    /** Sends a request to the coordinator, or drops it if no call is open. A rejoin sends all state that is needed. */
     void send(ConsumeRequest request) {
         if (call != null) {
             call.requests.onNext(request);
         }
     }
 
-    /** Any thread may call. */
+    /** Reconnects if the coordinator has moved. May be called from any thread. */
     void leadershipChanged(Leadership changed) {
         if (changed == leadership) {
             loop.execute(this::follow);
@@ -165,17 +166,17 @@ final class HomeLink {
         call = null;
     }
 
-    /** Leaves the group. May be called twice. */
+    /** Leaves the group. Idempotent. */
     void close() {
         isClosed = true;
         homes.remove(this);
         hangUp();
     }
 
-    /** Takes the answers of one home, on any thread. */
+    /** One Join call to one coordinator. Its callbacks may run on any thread. */
     private final class Call implements StreamObserver<ConsumeResponse> {
 
-        /** Empty for this one. */
+        /** The coordinator's address, or empty if this node is the coordinator. */
         private final Optional<NodeAddresses> node;
 
         private StreamObserver<ConsumeRequest> requests;
@@ -201,7 +202,7 @@ final class HomeLink {
 
         @Override
         public void onCompleted() {
-            // A home ends a call well only after this node has hung up.
+            // Nothing to do. The coordinator completes a call normally only after this node has half-closed it.
         }
 
         private void whilePresent(Runnable task) {

@@ -9,7 +9,9 @@ import io.mq.proto.ConsumeCommit;
 import io.mq.proto.LargeMessage;
 import java.util.concurrent.CompletableFuture;
 
-/** This node is the consumer's home, and sends it everything. */
+/**
+ * The message source for a consumer whose group coordinator is this node, which then delivers all partitions itself.
+ */
 record HomeSupply(Session session, String group, String client) implements Supply {
 
     @Override

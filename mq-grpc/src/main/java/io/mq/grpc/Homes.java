@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Brings consumers and their groups' homes together, whichever nodes those are. The Join calls of all stand-ins share their
- * connections: they carry no messages, so none holds up another.
+ * Connects consumers to their group coordinators, on this node or on another. The Join calls of all proxy members share
+ * connections, because they carry no message data and so cannot delay each other.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Homes implements Closeable {
 
@@ -34,7 +34,7 @@ final class Homes implements Closeable {
     private final int callsPerConnectionMax;
     private final Set<HomeLink> links = ConcurrentHashMap.newKeySet();
 
-    /** Guarded by {@code this}. Those that have calls. */
+    /** The connections that have open Join calls. Guarded by {@code this}. */
     private final List<Connection> connections = new ArrayList<>();
 
     private static final class Connection {
@@ -48,7 +48,7 @@ final class Homes implements Closeable {
         }
     }
 
-    /** @param callsPerConnectionMax as this node has it: the others are taken to allow as many */
+    /** @param callsPerConnectionMax this node's limit; other nodes are assumed to have the same limit */
     Homes(Broker broker, Forwarding forwarding, EventLoops loops, ConsumeConfig config, int callsPerConnectionMax) {
         this.broker = broker;
         this.forwarding = forwarding;
@@ -59,7 +59,7 @@ final class Homes implements Closeable {
                 .forEach(shard -> shard.onChange(() -> links.forEach(link -> link.leadershipChanged(shard))));
     }
 
-    /** How this node serves a consumer; to be asked on the thread that serves its call. */
+    /** Selects the message source for a consumer. Must be called on the event loop of the consumer's call. */
     Supply supply(Session session, ConsumeInit init, String client) {
         if (init.hasShard()) {
             return new ShardSupply(new Feeds(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
@@ -81,15 +81,15 @@ final class Homes implements Closeable {
         links.remove(link);
     }
 
-    /** Serves a Join call. */
+    /** Creates the handler for a Join call that this node serves as the coordinator. */
     JoinStream serve(Session session, String client, StreamObserver<ConsumeResponse> answers) {
         return new JoinStream(session, answers, config, client, broker::caughtUp, loops.near());
     }
 
     /**
-     * Makes a Join call for a client.
+     * Starts a Join call on behalf of a client.
      *
-     * @param node empty for this one
+     * @param node the coordinator's address, or empty if this node is the coordinator
      */
     StreamObserver<ConsumeRequest> join(
             Optional<NodeAddresses> node, Session session, String client, StreamObserver<ConsumeResponse> answers) {

@@ -17,23 +17,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Bounds the bytes of requests that have begun to arrive and are not complete: gRPC collects each one whole, and many
- * clients that send large requests slowly would take all memory. Beyond the bound, the call of which most has arrived is
- * ended with RESOURCE_EXHAUSTED; what is complete counts elsewhere.
+ * Bounds the memory of partially received requests. gRPC buffers each request until it is complete, so many clients
+ * that slowly send large requests could exhaust memory. When the budget is exceeded, the call with the most buffered
+ * bytes fails with RESOURCE_EXHAUSTED. Complete requests are charged to other budgets.
  *
- * <p>A factory of tracers, which see the bytes, and an interceptor, which knows the call. Safe for use by any thread.
+ * <p>This class is both a tracer factory, to count the bytes, and an interceptor, to get access to the call.
+ * Thread-safe.
  */
 final class InboundBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
 
     private static final Context.Key<Tracer> TRACER = Context.key("inbound-bytes");
 
-    /** A request that is no larger comes and goes without a trace. */
+    /** A call with at most this many buffered bytes is never ended to free memory. */
     private static final int SMALL_BYTES = 16 << 10;
 
     private final MemoryAccount memory;
     private final EventLoops loops;
 
-    /** Calls of which more than {@link #SMALL_BYTES} have arrived. */
+    /** The calls that have more than {@link #SMALL_BYTES} buffered. */
     private final Set<Tracer> large = ConcurrentHashMap.newKeySet();
 
     InboundBudget(MemoryAccount memory, EventLoops loops) {
@@ -61,7 +62,7 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onHalfClose() {
-                // A request that is being refused must not take effect, because its client will send it again.
+                // A rejected request must not take effect, because the client will retry it.
                 if (tracer.tryComplete()) {
                     super.onHalfClose();
                 }
@@ -69,7 +70,7 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         };
     }
 
-    /** Ends calls until the others have room, and no more of them. */
+    /** Ends calls, largest first, until memory use is within the budget. */
     private void makeRoom() {
         while (memory.used() > memory.limit()) {
             Optional<Tracer> largest = large.stream().max(Comparator.comparing(tracer -> tracer.pending));
@@ -80,19 +81,19 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
         }
     }
 
-    /** What one call has received of a request that is not complete. */
+    /** Counts the bytes of one call's partially received request. */
     private final class Tracer extends ServerStreamTracer {
 
-        /** Written while holding the lock of {@code this}. */
+        /** The buffered bytes. Written only while holding the lock of {@code this}. */
         private volatile long pending;
 
         /** Guarded by {@code this}. */
         private boolean isEnding;
 
-        /** Whether the single request has gone to its handler. Guarded by {@code this}. */
+        /** Whether the call's only request has been passed to the handler. Guarded by {@code this}. */
         private boolean isComplete;
 
-        /** Whether gRPC keeps the request until the client says that no other follows. */
+        /** Whether the method takes a single request, which gRPC holds until the client half-closes. */
         private boolean isSingleRequest;
 
         private EndableCall<?, ?> call;
@@ -134,7 +135,9 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
             return isComplete;
         }
 
-        /** What the call has is as good as given back: counted until then, it would have others ended, too. */
+        /**
+         * Ends the call. Its bytes are released from the budget at once, or more calls would be ended than necessary.
+         */
         private void end() {
             synchronized (this) {
                 if (isComplete) {
@@ -143,7 +146,7 @@ final class InboundBudget extends ServerStreamTracer.Factory implements ServerIn
                 isEnding = true;
                 settle();
             }
-            // Not from within gRPC's own reading of a request.
+            // Close the call in a separate task, because gRPC may be in the middle of reading a request.
             loop.execute(() -> call.end(StatusMapping.toException(memory.refusal())));
         }
 

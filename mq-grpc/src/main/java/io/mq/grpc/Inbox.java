@@ -8,17 +8,19 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Hands what other threads bring to one thread, in the order of its arrival and as much at a time as there is: all answers
- * of a round of the journal cost one task.
+ * Passes items from any thread to one consumer thread, in arrival order and in batches. For example, all results of one
+ * group commit are handled by a single task.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Inbox<T> {
 
     private final Executor thread;
     private final Consumer<List<T>> taker;
 
-    /** Guarded by {@code this}. Invariant: where it is not empty, a task that takes it is on its way. */
+    /**
+     * Guarded by {@code this}. Invariant: if the list is not empty, a task to drain it is being or has been submitted.
+     */
     private List<T> waiting = new ArrayList<>();
 
     Inbox(Executor thread, Consumer<List<T>> taker) {
@@ -26,7 +28,12 @@ final class Inbox<T> {
         this.taker = taker;
     }
 
-    /** @param item runs on the thread that completes the future, often the journal's, so it only wraps its arguments */
+    /**
+     * Adds an item when the future completes.
+     *
+     * @param item creates the item; must be cheap, because it runs on the completing thread, which is often the
+     *     journal's
+     */
     <R> void addWhenDone(CompletionStage<R> future, BiFunction<R, Throwable, T> item) {
         var unused = future.whenComplete((result, failure) -> add(item.apply(result, failure)));
     }

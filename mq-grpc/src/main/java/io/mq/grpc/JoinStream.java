@@ -38,9 +38,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * An open Join call, at the consumer's home: says which partitions are the consumer's, and hears how far it was sent them.
+ * Handles a Join call at the group coordinator. Sends partition assignments and revocations to the consumer, and
+ * receives the consumer's delivery progress.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
 
@@ -53,21 +54,21 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
     private final Supplier<CompletableFuture<Void>> catchUp;
     private final Executor loop;
 
-    /** Guarded by {@code this}, with all that follows. */
+    /** This field and the following ones are guarded by {@code this}. */
     private final List<Subscription> subscriptions = new ArrayList<>();
 
     private final OwnedPartitions owned = new OwnedPartitions();
     private final Map<Key, Tenure> tenures = new HashMap<>();
 
-    /** Null before the first request. */
+    /** Null until the first request arrives. */
     private ConsumeInit init;
 
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
     private boolean hasEnded;
 
     /**
-     * @param client the address of the consumer
-     * @param catchUp completes when this node has applied what others have
+     * @param client the consumer's address
+     * @param catchUp returns a future that completes when this node's replicas have caught up with their leaders
      */
     JoinStream(
             Session session,
@@ -121,7 +122,8 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
             join(requests);
             return;
         }
-        // Where a partition ends is for its leader to say; while it has none, this node's replica has to do.
+        // The start position depends on the current end offsets, so catch up with the leaders first. If a shard has no
+        // leader, time out and use the local replica.
         var unused = catchUp.get()
                 .copy()
                 .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -188,7 +190,9 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
         });
     }
 
-    /** A member that has ended releases nothing: it leaves with all that it has. */
+    /**
+     * Sends the revocation. Does nothing if the stream has ended, because leaving the group frees all its partitions.
+     */
     @Override
     public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
         orFail(() -> {

@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The large messages that a call has sent, to notice a client that takes none of their size. gRPC's clients take up to 4 MiB
- * unless they are told otherwise. They reset the stream at the first bytes of a message that is larger, or when it is
- * complete, and the server learns nothing but that the call is over.
+ * Tracks the large messages sent on a call, to detect a client whose receive limit is too low. gRPC clients accept at
+ * most 4 MiB by default. They reset the stream when a larger message starts or finishes arriving, and the server sees
+ * only a cancellation.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LargeMessages {
 
-    /** What a client takes that is told nothing: {@code GrpcUtil.DEFAULT_MAX_MESSAGE_SIZE}, and the same elsewhere. */
+    /** The default receive limit of gRPC clients, such as {@code GrpcUtil.DEFAULT_MAX_MESSAGE_SIZE} in Java. */
     private static final int DEFAULT_BYTES_MAX = 4 << 20;
 
-    /** A client that has refused a message is gone so soon after its last byte. */
+    /** A client that rejects a message cancels the call within this time after the message's last byte was sent. */
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private static final String ADVICE =
@@ -26,13 +26,13 @@ final class LargeMessages {
                     + " grpc.max_receive_message_length (Python, C++, Node), maxInboundMessageSize (Java),"
                     + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or move on with Seek";
 
-    /** The one that the client may have refused; null while there is none. */
+    /** The large message that the client may have rejected, or null if there is none. */
     private Sent suspect;
 
-    /** The next one, sent before the client can have said anything about the first. */
+    /** A later large message, sent before the client could react to {@link #suspect}. */
     private Sent next;
 
-    /** Whether the socket has taken the suspect, and when. */
+    /** Whether {@link #suspect} has been fully written to the socket. The next field holds the time of that write. */
     private boolean isTaken;
 
     private long takenNanos;
@@ -40,9 +40,9 @@ final class LargeMessages {
     private record Sent(String topic, int partition, long offset, int bytes) {}
 
     /**
-     * To be called before the message is given to gRPC.
+     * Records a message if it is large. Must be called before the message is passed to gRPC.
      *
-     * @param bytes of the message on the wire
+     * @param bytes the message's size on the wire
      */
     void sent(String topic, int partition, long offset, int bytes) {
         if (bytes > DEFAULT_BYTES_MAX) {
@@ -58,7 +58,7 @@ final class LargeMessages {
         }
     }
 
-    /** The socket has taken what was sent: so the client has taken the large message before the last one. */
+    /** Called when the send buffer has drained. The client must then have accepted every large message but the last. */
     synchronized void drained() {
         if (next != null) {
             suspect = next;
@@ -71,7 +71,7 @@ final class LargeMessages {
         }
     }
 
-    /** The client has ended the call: answers the message that may have been the cause. */
+    /** Returns the large message that may have caused the client to cancel the call. */
     synchronized Optional<LargeMessage> cancelled() {
         return Optional.ofNullable(suspect)
                 .map(sent -> LargeMessage.newBuilder()
@@ -84,10 +84,10 @@ final class LargeMessages {
     }
 
     /**
-     * Notes at a reader's home what {@link #cancelled} has answered.
+     * Reports the result of {@link #cancelled} to the group coordinator's detector of stuck consumers.
      *
-     * @param group of the reader; empty for one without
-     * @param client its address, as {@code host:port}
+     * @param group the consumer's group, or an empty string if it has none
+     * @param client the consumer's address, as {@code host:port}
      */
     static void report(LargeMessage last, StuckReaders stuck, String group, String client) {
         Reader reader = new Reader(

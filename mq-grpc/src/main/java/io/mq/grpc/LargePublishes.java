@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Makes large Publish and PublishBatch calls take turns, because the journal's share would refuse the third 8 MiB message on a
- * small heap. Like publish streams, they use half of that share. The others wait unparsed in direct memory, charged to
- * {@link Share#GRPC_REQUESTS}. Requests that gRPC has decompressed, or that were read for their shard, are on the heap already
- * and do not wait.
+ * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, the journal's
+ * budget on a small heap would reject the third concurrent 8 MiB message. Like publish streams, these calls may use
+ * half of that budget.
+ *
+ * <p>Waiting requests stay unparsed in direct memory, charged to {@link Share#GRPC_REQUESTS}. Requests that gRPC has
+ * decompressed, or that were read for routing, are already on the heap and do not wait.
  */
 final class LargePublishes {
 
@@ -37,7 +39,10 @@ final class LargePublishes {
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
 
-    /** Not part of the budget: the journal charges the same bytes again, and small commands must not queue behind these. */
+    /**
+     * Limits the bytes of large publishes in progress. This account is separate from the node's memory budget, because
+     * the journal charges the same bytes again and small commands must not queue behind large publishes.
+     */
     private final MemoryAccount turns;
 
     private final MemoryAccount requests;
@@ -56,7 +61,7 @@ final class LargePublishes {
                         METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? inTurns(method) : method);
     }
 
-    @SuppressWarnings("unchecked") // The handler gets only what its own marshaller has parsed.
+    @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
     private <A> ServerMethodDefinition<Object, A> inTurns(ServerMethodDefinition<?, A> typed) {
         ServerMethodDefinition<Object, A> method = (ServerMethodDefinition<Object, A>) typed;
         MethodDescriptor<Object, A> descriptor = method.getMethodDescriptor();
@@ -66,7 +71,7 @@ final class LargePublishes {
                 (call, headers) -> new Call<>(call, descriptor).start(method, headers));
     }
 
-    /** A request whose buffers are no longer gRPC's to free. */
+    /** A large request whose buffers were detached from gRPC. It must be closed to free them. */
     private record Unparsed(InputStream stream, int bytes) {
 
         void close() {
@@ -100,7 +105,7 @@ final class LargePublishes {
 
         private final MethodDescriptor<Object, A> parser;
 
-        /** Null unless a large request has arrived and has not been parsed. */
+        /** A large request that has arrived but has not been parsed yet, or null. */
         private Unparsed held;
 
         private int chargedBytes;
@@ -116,7 +121,7 @@ final class LargePublishes {
             return new SimpleForwardingServerCallListener<>(handler) {
                 @Override
                 public void onMessage(Object request) {
-                    // The handler refuses a second request only if it has seen the first.
+                    // Deliver any held request first, so that the handler can reject a second request on a unary call.
                     parseHeld(handler);
                     if (request instanceof Unparsed large) {
                         held = large;
@@ -156,7 +161,8 @@ final class LargePublishes {
                 publish(handler);
                 return;
             }
-            // The InboundBudget has just released these bytes, and refuses arriving requests when too many wait.
+            // Charge the waiting bytes again, since {@link InboundBudget} has just released them. It then rejects new
+            // requests if too many are waiting.
             chargedBytes = held.bytes;
             requests.charge(chargedBytes);
             Executor loop = loops.current();
@@ -199,7 +205,10 @@ final class LargePublishes {
             }
         }
 
-        /** The turn ends before the response is written, so that nobody waits for a client that does not read. */
+        /**
+         * Releases the reservation before writing the response, so that a client that does not read cannot block
+         * others.
+         */
         @Override
         public void close(Status status, Metadata trailers) {
             endTurn();

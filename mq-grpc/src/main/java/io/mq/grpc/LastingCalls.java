@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Calls that stay open for as long as their clients like, and have nothing to finish: whoever watches the health of a
- * server, or asks it about its services, is not to hold up its stop.
+ * An interceptor that ends long-lived streams, such as health watches and reflection, at shutdown or when they are no
+ * longer authorized. These streams have no work to finish and must not delay the shutdown.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LastingCalls implements ServerInterceptor {
 
@@ -40,7 +40,7 @@ final class LastingCalls implements ServerInterceptor {
         return opened;
     }
 
-    /** Ends them all, and those that still come: the server stops. */
+    /** Ends all open streams, and any that are opened later. Called at shutdown. */
     void endAll() {
         open.endAll("call another, or this one after its restart");
     }
@@ -52,7 +52,7 @@ final class LastingCalls implements ServerInterceptor {
         private final Optional<Session> session;
         private final Runnable onEnded;
 
-        /** @param loop runs things on the thread that serves the call's socket, where this is created */
+        /** @param loop the call's event loop, on which this constructor must run */
         Lasting(
                 Listener<Q> handler,
                 EndableCall<Q, ?> call,

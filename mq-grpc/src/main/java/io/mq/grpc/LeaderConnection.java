@@ -25,56 +25,59 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a client's connection to this node is to the leader: a connection for that client's calls alone. Were it shared,
- * the leader's limits on the calls and the resets of a connection would count all clients of this node as one, and one of
- * them could use them up for the others.
+ * Forwards the calls of one client connection to one shard's leader, over a dedicated connection. The leader limits
+ * calls and resets per connection, so on a shared connection one client could use up the limits of all others.
  *
- * <p>Everything happens on the thread that serves the client's connection, which serves the one to the leader, too.
+ * <p>Confined to the client connection's event loop, which also serves the connection to the leader.
  */
 final class LeaderConnection {
 
-    /** Longer than an election takes, when nothing else is wrong. */
+    /** How long a call waits for a leader. Longer than a normal election. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** For what the other node can still answer, where this or that one stops: else its callers wait for nothing. */
+    /** How long in-flight calls may wait for a response after a leader change or the start of a shutdown. */
     private static final Duration ENDING = Duration.ofMillis(300);
 
     private final Forwarding forwarding;
     private final Leadership leadership;
     private final EventLoop loop;
 
-    /** To the node that leads, as far as is known; null before the first call. */
+    /** The link to the current leader. Null until a call is forwarded to that leader. */
     private Link link;
 
-    /** All that are not closed: that above, and those of earlier leaders. */
+    /** All open links, including those to former leaders. */
     private final Set<Link> links = new HashSet<>();
 
-    /** Calls that wait for a leader, or for a connection to it, and since when; the first to come first. */
+    /**
+     * The calls waiting for a leader or for a connection to it, oldest first, with their {@code nanoTime} of arrival.
+     */
     private final Map<ForwardedCall, Long> waiting = new LinkedHashMap<>();
 
     private final Set<ForwardedCall> reached = new LinkedHashSet<>();
 
     private boolean isTimerSet;
 
-    /** Why no call is taken any more; null while they are. */
+    /** The error with which new calls are rejected. Null while calls are accepted. */
     private StatusRuntimeException closedFor;
 
-    /** @param channel to that node */
+    /** A gRPC channel to one leader. */
     record Link(NodeAddresses leader, ManagedChannel channel) {
 
-        /** Whether a call has not ended by what the other node says, but with the connection to it. */
+        /**
+         * Returns whether a call ended because the connection was lost, rather than with a status sent by the leader.
+         */
         static boolean isLoss(Status status, Metadata trailers) {
             return status.getCode() == Code.UNAVAILABLE && !StatusMapping.hasDetails(trailers);
         }
 
-        /** What a caller is told whose call has ended with the connection. */
+        /** Returns the error for a call whose connection to the leader was lost. */
         StatusRuntimeException lost(MethodDescriptor<?, ?> method, String why) {
             String text =
                     "the connection to node '%s' at %s is lost, and what has become of the call there is not known: %s"
                             .formatted(leader.nodeId(), leader.grpc(), why);
             if (method.getType() != MethodType.UNARY) {
-                // As where the caller's own connection breaks. No reason: those of this status say that nothing was
-                // stored.
+                // Send a plain UNAVAILABLE, as if the caller's own connection had broken. An error reason would promise
+                // that nothing was stored.
                 return Status.UNAVAILABLE.withDescription(text).asRuntimeException();
             }
             return StatusMapping.toException(
@@ -96,7 +99,7 @@ final class LeaderConnection {
         this.loop = loop;
     }
 
-    /** Of the shard whose leader it goes to. */
+    /** Returns the leadership of the shard that this connection forwards to. */
     Leadership leadership() {
         return leadership;
     }
@@ -105,7 +108,7 @@ final class LeaderConnection {
         return loop;
     }
 
-    /** Runs it on the thread that serves the client: at once where this is that thread. */
+    /** Runs the task on the client's event loop, immediately if that is the current thread. */
     void run(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -114,7 +117,7 @@ final class LeaderConnection {
         }
     }
 
-    /** Takes a call, of which nothing has been read. */
+    /** Routes a new call, or makes it wait if no leader is known. */
     void begin(ForwardedCall call) {
         if (closedFor != null) {
             call.endNow(closedFor);
@@ -155,7 +158,7 @@ final class LeaderConnection {
         return link;
     }
 
-    /** The call was lost before it was there, and may begin once more. */
+    /** Retries a call whose attempt failed before it reached the leader. */
     void again(ForwardedCall call) {
         loop.execute(() -> {
             if (waiting.containsKey(call) && call.link() == null) {
@@ -164,7 +167,7 @@ final class LeaderConnection {
         });
     }
 
-    /** The call is at the leader. */
+    /** Records that a call has reached the leader and is no longer waiting. */
     void reached(ForwardedCall call) {
         waitsNoLonger(call);
         reached.add(call);
@@ -175,7 +178,7 @@ final class LeaderConnection {
         reached.remove(call);
     }
 
-    /** To be run after each change: another node leads, or none, or this one. */
+    /** Reroutes the waiting calls and retires an outdated link. Must be called after every leadership change. */
     void leadershipChanged() {
         if (closedFor != null) {
             return;
@@ -192,7 +195,7 @@ final class LeaderConnection {
         }
     }
 
-    /** Has the calls to the node that led until now end: by themselves if that node can still see to it. */
+    /** Closes the link to the former leader. Its calls get a short time to finish, and then fail. */
     private void retire() {
         if (link == null) {
             return;
@@ -245,8 +248,8 @@ final class LeaderConnection {
     }
 
     /**
-     * Takes no more calls, refuses those that wait, and has streams end once they are answered. Calls that only read may be
-     * waiting for messages, and are given up soon.
+     * Starts the shutdown. Rejects new and waiting calls, and ends streams after their outstanding responses. Read-only
+     * calls are ended after a short delay, because they may be long polls.
      */
     void endAll(StatusRuntimeException reason) {
         refuse(reason);
@@ -266,7 +269,7 @@ final class LeaderConnection {
                 .forEach(call -> call.endNow(reason));
     }
 
-    /** The client is gone, or the server stops. */
+    /** Ends all calls and closes all links. Called when the client disconnects or the server stops. */
     void close() {
         StatusRuntimeException reason = StatusMapping.toException(BrokerException.shuttingDown("call another"));
         refuse(reason);

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What a client's connection to this node is to the leaders of all shards. Confined to the thread that serves the client. */
+/** Holds a client connection's {@link LeaderConnection} for each shard. Confined to the client's event loop. */
 final class LeaderConnections {
 
     private final Forwarding forwarding;
@@ -22,7 +22,7 @@ final class LeaderConnections {
         return byLeadership.computeIfAbsent(leadership, led -> new LeaderConnection(forwarding, led, loop));
     }
 
-    /** Runs it on the thread that serves the client: at once where this is that thread. */
+    /** Runs the task on the client's event loop, immediately if that is the current thread. */
     void run(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();

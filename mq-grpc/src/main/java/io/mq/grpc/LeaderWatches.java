@@ -16,15 +16,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells clients which node leads, as this one knows it: those that go there by themselves save a detour, and find out by
- * this node where the one they went to says nothing any more. Each message says all there is to say: what a client does
- * not read in time is left out, not kept.
+ * Serves WatchLeader calls, which report the shard leaders known to this node. Clients use them to connect to a leader
+ * directly, and to learn of the new leader when the old one hangs. Each update contains the full state, so updates for
+ * a slow client are dropped instead of buffered.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LeaderWatches {
 
-    /** A client that hears nothing for some of these goes to another node. */
+    /** The heartbeat interval. A client that misses several heartbeats switches to another node. */
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(1);
 
     private final Broker broker;
@@ -33,10 +33,10 @@ final class LeaderWatches {
     private final EventLoops loops;
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
 
-    /** @param loop runs things on the thread that serves the call's socket */
+    /** An open WatchLeader call and its event loop. */
     private record Watch(ServerCallStreamObserver<Leader> call, Executor loop) {}
 
-    /** @param timer says that it is time for a sign of life */
+    /** @param timer schedules the heartbeats */
     LeaderWatches(Broker broker, EventLoops loops, ScheduledExecutorService timer) {
         this.broker = broker;
         this.nodeId = broker.status().nodeId();
@@ -53,7 +53,7 @@ final class LeaderWatches {
         return shards.get(0) != Leadership.ALONE;
     }
 
-    /** Called on the thread that serves the call's socket. */
+    /** Registers a call and sends it the current leaders. Must be called on the call's event loop. */
     void open(ServerCallStreamObserver<Leader> call) {
         Watch watch = new Watch(call, loops.current());
         call.setOnCancelHandler(() -> watches.remove(watch));

@@ -11,7 +11,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Turns the configured address into those to listen on. */
+/** Derives the gRPC listen addresses from the configuration. */
 final class ListenAddresses {
 
     private static final String LOOPBACK_IPV4 = "127.0.0.1";
@@ -19,8 +19,8 @@ final class ListenAddresses {
     private ListenAddresses() {}
 
     /**
-     * The given address, or else the default one and its IPv4 twin as far as the host has them: a client that resolves
-     * {@code localhost} may try either.
+     * Returns the configured address if there is one. Otherwise returns those of the default IPv6 and IPv4 loopback
+     * addresses that exist on this host, because a client may resolve {@code localhost} to either.
      */
     static List<InetSocketAddress> of(Configuration configuration) {
         HostAndPort address = configuration.get(NodeSettings.ADDR);

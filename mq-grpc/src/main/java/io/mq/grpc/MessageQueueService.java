@@ -45,9 +45,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
- * The service that applications use, but for the calls that carry batches, {@link BatchCalls}, and {@link QueueCalls}. Calls run on the threads
- * that serve the sockets and wait for nothing there; what looks through many topics or groups goes to a thread of its
- * own.
+ * Implements the gRPC service for applications, except for the calls in {@link BatchCalls} and {@link QueueCalls}.
+ * Handlers run on the event loops and never block. Queries that scan many topics or groups run on a separate thread.
  */
 final class MessageQueueService extends MessageQueueServiceImplBase {
 
@@ -113,9 +112,9 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
             supply.begin(() -> {});
             opened.complete(subscription);
             outlet.onAdmitted(subscription::resume);
-            // It may have been admitted before.
+            // The call may have been granted memory before the callback was registered.
             subscription.resume();
-            // All are called after this method has returned.
+            // gRPC invokes these handlers only after this method has returned.
             call.setOnReadyHandler(() -> {
                 outlet.ready();
                 large.drained();

@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Charges each open call to the connections' memory share, since the limits on connections and on calls per connection
- * multiply to ten million. Calls that wait for messages stop at three quarters of the share, so that producers and
- * operators still get through.
+ * Charges each open call to the memory budget for connections. The limits on connections and on calls per connection
+ * are not enough, because together they allow ten million calls. Calls that wait for messages may use only three
+ * quarters of the budget, so that producers and operators can still get through.
  *
- * <p>A factory of tracers, which see a call's end and what it sends, and an interceptor, which can refuse it.
+ * <p>This class is both a tracer factory, to see a call's sent bytes and its end, and an interceptor, to reject calls.
  */
 final class OpenCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
 
-    /** Measured on the heap, for a unary call. */
+    /** The measured heap size of a unary call. */
     static final int CALL_BYTES = 2560;
 
     private static final Context.Key<Tracer> TRACER = Context.key("open-call");
@@ -41,7 +41,7 @@ final class OpenCalls extends ServerStreamTracer.Factory implements ServerInterc
         this.memory = memory;
     }
 
-    /** Tells how many bytes the call on this thread has written, to the thread that writes them. */
+    /** Returns a counter of the bytes that the current call has sent. Only the sending thread may read the counter. */
     static LongSupplier sentBytesOfCurrentCall() {
         Tracer tracer = TRACER.get();
         return () -> tracer.sentBytes;

@@ -6,28 +6,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * The streams of one kind that are open, to be ended when the server stops.
+ * Tracks the open streams of one kind, so that they can be ended at shutdown.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class OpenStreams<S extends OpenStreams.Stream> {
 
     private final Map<Object, S> streams = new ConcurrentHashMap<>();
 
-    /** Why no stream is to stay open any more; null while they may. */
+    /** The error with which new streams are ended. Null until the shutdown begins. */
     private volatile BrokerException closedFor;
 
-    /** A call that may stay open for long. */
+    /** A long-lived call. */
     interface Stream {
 
-        /** To be called once, before the call's first message. */
+        /** Starts the stream. Called once, before the call's first message. */
         void begin();
 
-        /** Ends the call, for this reason. Any thread may call. */
+        /** Ends the call asynchronously with the given error. May be called from any thread. */
         void endLater(BrokerException reason);
     }
 
-    /** @param opener of a stream that runs, at its end, what it is given */
+    /**
+     * Creates, registers and starts a stream.
+     *
+     * @param opener creates the stream, given a callback that the stream must run when it ends
+     */
     <T extends S> T open(Function<Runnable, T> opener) {
         Object key = new Object();
         T opened = opener.apply(() -> streams.remove(key));
@@ -41,9 +45,9 @@ final class OpenStreams<S extends OpenStreams.Stream> {
     }
 
     /**
-     * Ends them all, and those that still come: the server stops.
+     * Ends all open streams, and any that are opened later. Called at shutdown.
      *
-     * @param advice what their clients may do instead
+     * @param advice the part of the error message that suggests what the client should do
      */
     void endAll(String advice) {
         BrokerException reason = BrokerException.shuttingDown(advice);

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * The way of a call's large messages to its client: each goes when there is {@link SendRoom} for it, and gives that
- * back when the socket has taken it.
+ * Outbound flow control for one call. A large message is sent only after its size has been reserved in the
+ * {@link SendRoom}. The reservation is released when the message has been written to the socket.
  *
- * <p>Safe for use by any thread, one of which sends.
+ * <p>Thread-safe, but only one thread at a time may send.
  */
 final class Outlet {
 
@@ -24,10 +24,10 @@ final class Outlet {
     private volatile boolean isHandingOver;
     private volatile boolean isReset;
 
-    /** Whether the message that is sent next has room, which it must give back. */
+    /** Whether the next message to send uses a reservation, which must be released afterwards. */
     private volatile boolean isUsingRoom;
 
-    /** @param resetStream ends the call and frees what waits for its socket */
+    /** @param resetStream resets the call's HTTP/2 stream, which discards its unsent data */
     Outlet(SendRoom.Connection room, SendBuffers buffers, ServerCall<?, ?> call, Runnable resetStream) {
         this.buffers = buffers;
         this.call = call;
@@ -35,46 +35,48 @@ final class Outlet {
         this.place = room.place(() -> onAdmitted.run(), this::reset);
     }
 
-    /** Ends the call at once, because others need the memory that it holds. */
+    /** Resets the stream immediately, because other calls need the memory that it holds. */
     void reset() {
         isReset = true;
         resetStream.run();
     }
 
-    /** Whether clients that read slowly hold so much that pieces should be small. */
+    /** Returns whether slow clients hold so much buffer memory that responses should be kept small. */
     boolean isMemoryShort() {
         return buffers.isShort();
     }
 
-    /** Whether a large message is on its way, which is charged to the {@link SendRoom}. */
+    /** Returns whether a large message, charged to the {@link SendRoom}, is being sent. */
     boolean isSending() {
         return place.isSending();
     }
 
-    /** Says what to do when the call need not wait for room any more; it must not wait itself. */
+    /** Sets the callback to run when a pending reservation is granted. The callback must not block. */
     void onAdmitted(Runnable action) {
         onAdmitted = action;
     }
 
-    /** Whether there is neither a large message on its way nor one that waits for room. */
+    /** Returns whether no large message is being sent or is waiting for memory. */
     boolean isFree() {
         return !place.isWaiting() && !place.isSending();
     }
 
-    /** Whether a large message waits for room. */
+    /** Returns whether a large message is waiting for memory. */
     boolean isWaiting() {
         return place.isWaiting();
     }
 
-    /** Whether the call was ended because its socket took nothing while others waited. */
+    /** Returns whether the server reset the stream because the client did not read while other calls needed memory. */
     boolean isReset() {
         return isReset;
     }
 
     /**
-     * Whether a message of this size may be sent now; if not, the call waits until it may. A consumer that keeps up gets
-     * pieces of {@link FrameSize#MAX} anyway, so these need no room until memory is short. Smaller messages need it when a
-     * fan-out fills the {@link SendBuffers} before any socket has had its turn.
+     * Returns whether a message of this size may be sent now. If not, the call is queued for a reservation.
+     *
+     * <p>Messages up to {@link FrameSize#MAX} normally need no reservation, because any fast consumer receives that
+     * size. The threshold drops when memory is low. It drops further when the {@link SendBuffers} are nearly full, as
+     * when a fan-out fills them before any socket has been written to.
      */
     boolean hasRoom(int bytes) {
         return hasRoom(bytes, isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
@@ -86,14 +88,14 @@ final class Outlet {
         return !isUsingRoom || place.enter(bytes);
     }
 
-    /** Sends the message for which there was room. */
+    /** Sends a message for which {@link #hasRoom(int)} has returned true. */
     void send(Runnable message) {
         if (!isUsingRoom) {
             message.run();
             return;
         }
         place.sending();
-        // A fast socket takes all there is before gRPC has the rest.
+        // Ignore ready events during the send. A fast socket can drain before gRPC has queued the whole message.
         isHandingOver = true;
         message.run();
         isHandingOver = false;
@@ -101,14 +103,14 @@ final class Outlet {
     }
 
     /**
-     * Reads the only answer of a call, which is sent next and has its room until the call is over. Where it has to wait
-     * for room it is not kept, but read again.
+     * Reads the response of a unary call and reserves memory for it until the call ends. If the reservation must wait,
+     * the response is discarded and read again once memory is granted.
      *
-     * @param size of the answer in bytes
-     * @param loop the thread that serves the call
+     * @param size returns the size of a response in bytes
+     * @param loop the call's event loop
      */
     <T> CompletionStage<T> read(Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size, Executor loop) {
-        // On the reading thread, so that answers without room do not pile up on the heap in front of the event loop.
+        // Reserve on the reading thread, so that unreserved responses do not pile up in the event loop's queue.
         return reader.get().thenCompose(answer -> {
             CompletableFuture<Void> admitted = new CompletableFuture<>();
             onAdmitted(() -> admitted.complete(null));
@@ -122,21 +124,21 @@ final class Outlet {
         });
     }
 
-    /** To be called when gRPC says that the call is ready: the socket has taken all that was sent, or nearly. */
+    /** Releases the reservation once the send buffer has (nearly) drained. Call when gRPC reports the call as ready. */
     void ready() {
         if (!isHandingOver && place.isSending() && call.isReady()) {
             place.leave();
         }
     }
 
-    /** The client has taken some of what it was sent. */
+    /** Records that the client has read some data, so that the call is not considered stalled. */
     void moved() {
         if (place.isSending()) {
             place.moved();
         }
     }
 
-    /** The call is over. */
+    /** Releases any reservation. Called when the call has ended. */
     void end() {
         place.end();
     }

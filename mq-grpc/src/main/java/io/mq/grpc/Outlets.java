@@ -23,15 +23,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Gives an {@link Outlet} to each call that may send much, and charges it to the {@link SendBuffers}; other calls pay nothing. gRPC does not tell which
- * connection a call came over, so this sits in the listening channel as well, and remembers who was accepted.
+ * An interceptor that gives each call an {@link Outlet} and charges its responses to the {@link SendBuffers}. Frequent
+ * calls with small responses are exempt. gRPC does not expose a call's Netty channel, so this class is also a handler
+ * in the listening channel, where it records each accepted connection.
  */
 @Sharable
 final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterceptor {
 
     private static final Context.Key<Outlet> OUTLET = Context.key("outlet");
 
-    /** The frequent calls with small answers. A publish stream reads no further while its results wait. */
+    /** Frequent calls with small responses. A publish stream bounds its own results by pausing its reads. */
     private static final Set<String> SMALL_ANSWERS = Set.of(
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
@@ -49,12 +50,12 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
         this.room = room;
     }
 
-    /** The outlet of the call on this thread. */
+    /** Returns the outbound flow control of the current call. */
     static Outlet ofCurrentCall() {
         return OUTLET.get();
     }
 
-    /** Listening channels whose connections are known here. */
+    /** Wraps a factory of listening channels, so that this handler records the connections that they accept. */
     ChannelFactory<ServerChannel> applyTo(ChannelFactory<? extends ServerChannel> channels) {
         return () -> {
             ServerChannel channel = channels.newChannel();
@@ -84,7 +85,7 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
                 Contexts.interceptCall(Context.current().withValue(OUTLET, outlet), charged, headers, next));
     }
 
-    /** The socket of a connection; empty once it is closed. */
+    /** Returns the Netty channel of a connection, or empty if the connection is closed. */
     Optional<Channel> socket(Attributes transport) {
         return Optional.ofNullable(streams(transport)).map(ClientStreams::socket);
     }
@@ -96,7 +97,7 @@ final class Outlets extends ChannelInboundHandlerAdapter implements ServerInterc
 
     private Outlet outlet(ServerCall<?, ?> call) {
         ClientStreams streams = streams(call.getAttributes());
-        // A connection that is closed ends its calls by itself.
+        // If the connection is already closed, gRPC ends the call and there is no stream to reset.
         return streams == null
                 ? new Outlet(room.connection(), buffers, call, () -> {})
                 : streams.open(reset -> new Outlet(streams.room(), buffers, call, reset));

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 
 /**
- * The partitions that a consumer reads, or has yet to say goodbye to.
+ * Tracks the partitions assigned to a consumer, including revoked partitions that it has not released yet.
  *
  * <p>Not thread-safe.
  */
@@ -28,13 +28,13 @@ final class OwnedPartitions {
     private static final class Owned {
         private final long generation;
 
-        /** The offset after the last one that the consumer was sent. */
+        /** The offset after the last message sent to the consumer. */
         private long sent;
 
-        /** What to do when the consumer is through; null until the partition was revoked. */
+        /** Runs when the consumer releases the partition. Null until the partition is revoked. */
         private Runnable onReleased;
 
-        /** Takes the partition from a consumer that is not through in time. */
+        /** The timer that releases the revoked partition if the consumer does not do so in time. */
         private Future<?> deadline;
 
         Owned(long generation, long sent) {
@@ -51,7 +51,7 @@ final class OwnedPartitions {
         owned.get(key).sent = nextOffset;
     }
 
-    /** @param deadline releases it when the consumer does not; cancelled when there is no need */
+    /** @param deadline the timer that forces the release; cancelled if the consumer releases the partition or leaves */
     void revoked(Key key, Runnable onReleased, Future<?> deadline) {
         Owned partition = owned.get(key);
         partition.onReleased = onReleased;
@@ -59,9 +59,10 @@ final class OwnedPartitions {
     }
 
     /**
-     * The consumer is through with a revoked partition, or was given long enough.
+     * Removes a revoked partition, because the consumer released it or the release timed out.
      *
-     * @return what to do; nothing where the partition was not revoked or has been released before
+     * @return the callback that completes the release, or a no-op if the partition was not revoked or is already
+     *     released
      */
     Runnable release(Key key, long generation) {
         Owned partition = owned.get(key);
@@ -73,14 +74,14 @@ final class OwnedPartitions {
         return partition.onReleased;
     }
 
-    /** The consumer is gone: nothing is waited for any more. */
+    /** Cancels all release timers. Called when the consumer has left. */
     void end() {
         owned.values().stream()
                 .filter(partition -> partition.deadline != null)
                 .forEach(partition -> partition.deadline.cancel(false));
     }
 
-    /** The consumer is sent no more of the partition, and nobody waits for it to be through. */
+    /** Removes a partition without waiting for the consumer to release it. */
     void forget(Key key) {
         owned.remove(key);
     }
@@ -90,7 +91,10 @@ final class OwnedPartitions {
         return partition != null && partition.generation == generation;
     }
 
-    /** @throws BrokerException where the consumer was not sent what it commits, or not in this generation */
+    /**
+     * @throws BrokerException if the consumer does not own the partition in the commit's generation, or commits an
+     *     offset beyond the messages sent to it
+     */
     void requireSent(ConsumeCommit commit) {
         Owned partition = owned.get(new Key(commit.getTopic(), commit.getPartition()));
         if (partition == null || partition.generation != commit.getGeneration()) {

@@ -7,16 +7,17 @@ import io.mq.proto.PingResponse;
 import java.util.function.Function;
 
 /**
- * An open PingStream call. Everything happens on the thread that serves its socket.
+ * Handles a PingStream call. Stops reading requests while the client is not reading responses, so that the backlog
+ * builds up in the client and not in the server.
  *
- * <p>Reads no further while its client does not read the answers: what is echoed then waits in the client, not here.
+ * <p>Confined to the call's event loop.
  */
 final class PingStream implements StreamObserver<PingRequest> {
 
     private final Function<PingRequest, PingResponse> echo;
     private final ServerCallStreamObserver<PingResponse> call;
 
-    /** Whether the next request has been asked for and is not here yet. */
+    /** Whether the next request has been asked for but has not arrived yet. */
     private boolean isReading;
 
     private boolean hasEnded;
@@ -26,7 +27,7 @@ final class PingStream implements StreamObserver<PingRequest> {
         this.call = call;
     }
 
-    /** To be called once, before the call's first message. */
+    /** Starts reading requests. Must be called once, before the call's first message. */
     void begin() {
         call.disableAutoRequest();
         call.setOnReadyHandler(this::readOn);
@@ -43,7 +44,7 @@ final class PingStream implements StreamObserver<PingRequest> {
         }
     }
 
-    /** Asks for another request, if there is none asked for and there is room for its answer. */
+    /** Requests the next ping, unless one is already requested or the send buffer is full. */
     private void readOn() {
         if (!isReading && !hasEnded && call.isReady()) {
             isReading = true;

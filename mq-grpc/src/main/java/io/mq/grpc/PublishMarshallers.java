@@ -24,23 +24,23 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Read requests that carry batches. A batch's records go from the socket's buffers to the place where they stay until
- * they are on disk, with no protobuf object in between.
+ * Parsers for the requests that carry record batches. The records are copied from the socket buffers directly to the
+ * buffer that holds them until they are on disk, without intermediate protobuf objects.
  *
- * <p>What cannot be read is thrown as a {@link BrokerException}, {@link Reason#INVALID_BATCH}.
+ * <p>A malformed request causes a {@link BrokerException} with {@link Reason#INVALID_BATCH}.
  */
 final class PublishMarshallers {
 
     private PublishMarshallers() {}
 
-    /** What a PublishStream call receives. */
+    /** A request on a PublishStream call. */
     sealed interface StreamRequest {}
 
     record Init(PublishStreamInit init) implements StreamRequest {}
 
     record Frame(ReceivedFrame frame) implements StreamRequest {}
 
-    /** Reads one part of a message. */
+    /** Parses one protobuf message. */
     private interface Parser<T> {
         T parse(ProtoInput in) throws IOException;
     }

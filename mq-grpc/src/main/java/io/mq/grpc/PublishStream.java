@@ -22,20 +22,23 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An open PublishStream call. Everything happens on the thread that serves its socket: frames come in, are submitted,
- * and are answered when the journal is through with them, all of one round together.
+ * Handles a PublishStream call. Submits each frame to the journal and sends its result when the write completes. The
+ * results of one group commit are sent together.
  *
- * <p>Reads no further while its own window is full, while half of the journal's memory share is in use, or while its client does not read results.
+ * <p>The stream stops reading frames while its window is full, while half of the journal's memory budget is in use, or
+ * while the client is not reading results.
+ *
+ * <p>Confined to the call's event loop.
  */
 final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.Stream {
 
-    /** What one stream may have on its way: enough for a disk that takes 10 ms at a time, at 800 MB/s. */
+    /** The maximum unacknowledged bytes per stream. Allows 800 MB/s on a disk that takes 10 ms per group commit. */
     static final int WINDOW_BYTES = 8 << 20;
 
     /**
-     * While less than this waits for the client to read it, its next frame is read: some hundred results, as many as a
-     * stream has frames on their way. Each costs far more memory than its bytes until it is sent, and all that of a
-     * client that reads none is in the way of the others' messages.
+     * The stream stops reading frames when this many bytes of results are unsent. That is a few hundred results, about
+     * as many as a stream has frames in flight. The limit is low because an unsent result takes far more memory than
+     * its encoded size, and a client that never reads would take that memory from other clients.
      */
     static final int READY_BYTES = 4 << 10;
 
@@ -51,34 +54,34 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     private final Runnable onEnded;
     private final Inbox<Outcome> outcomes;
 
-    /** Null until the stream has been opened. */
+    /** Null until the {@code init} request has succeeded. */
     private String topic;
 
     private boolean isInitialised;
     private boolean hasProducer;
 
-    /** Whether the client takes several results in one response. */
+    /** Whether the client accepts several results in one response. */
     private boolean isGathering;
 
     private int framesInFlight;
     private long bytesInFlight;
     private boolean isLastFrameSmall = true;
 
-    /** Whether the next request has been asked for and is not here yet. */
+    /** Whether the next request has been asked for but has not arrived yet. */
     private boolean isReading;
 
-    /** Whether the client sends no more. */
+    /** Whether the client has finished sending requests. */
     private boolean isHalfClosed;
 
-    /** Why the stream is to end once all that was read is answered; null while it goes on. */
+    /** The error that ends the stream once all in-flight frames have their results. Null during normal operation. */
     private BrokerException endReason;
 
     private boolean hasEnded;
 
-    /** Whether nothing is read for the sake of a quota. */
+    /** Whether reading is paused to enforce a quota. */
     private boolean isPausing;
 
-    /** What has become of a frame: it is published, or there is a failure. */
+    /** The outcome of one frame. Either {@code published} or {@code failure} is set. */
     private record Outcome(ReceivedFrame frame, int bytes, Published published, Throwable failure) {
 
         FrameResult result() {
@@ -86,7 +89,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
     }
 
-    /** @param loop runs things on the thread that serves the call's socket, where this is created */
+    /** @param loop the call's event loop, on which this constructor must run */
     PublishStream(
             Session session,
             ServerCallStreamObserver<PublishStreamResponse> call,
@@ -116,7 +119,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         call.request(1);
     }
 
-    /** Once it has answered what it has read. */
+    /** Ends the stream after sending the results of all frames that it has read. */
     @Override
     public void endLater(BrokerException reason) {
         loop.execute(() -> {
@@ -236,7 +239,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
     }
 
-    /** Asks for another request, if there is none asked for and the windows allow it. */
+    /** Requests the next frame, unless one is already requested or flow control forbids it. */
     private void readOn() {
         if (isReading || hasEnded || isHalfClosed || endReason != null || topic == null) {
             return;
@@ -247,7 +250,9 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         }
     }
 
-    /** While its user has sent more than their quota, the client's next frames wait with the client. */
+    /**
+     * Returns whether reading must pause because the user is over the publish quota. Schedules the end of the pause.
+     */
     private boolean isPausing() {
         if (!isPausing) {
             long pause = session.publishPauseNanos();
@@ -264,7 +269,10 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
         readOn();
     }
 
-    /** A producer of a few small messages does not wait for those who fill the journal's share. */
+    /**
+     * Returns whether the journal has memory for another frame. An idle stream whose last frame was small may always
+     * read, so that heavy producers cannot block light ones.
+     */
     private boolean hasMemory() {
         return (framesInFlight == 0 && isLastFrameSmall) || journalMemory.mayRead(resume);
     }

@@ -20,12 +20,12 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** Translates what becomes of published batches. */
+/** Converts the requests and results of PublishStream and PublishBatch. */
 final class PublishStreamMessages {
 
     private PublishStreamMessages() {}
 
-    /** @throws BrokerException where an epoch is none, or nobody's */
+    /** @throws BrokerException if {@code after_epoch} is negative, or is set without a producer id */
     static ProducerOpening opening(PublishStreamInit init) {
         if (init.hasAfterEpoch() && (init.getAfterEpoch() < 0 || init.getProducerId() == 0)) {
             throw BrokerException.of(
@@ -41,7 +41,7 @@ final class PublishStreamMessages {
                 init.hasShard() ? OptionalInt.of(init.getShard()) : OptionalInt.empty());
     }
 
-    /** @throws BrokerException where there is no batch, or it names a producer that the stream does not */
+    /** @throws BrokerException if the frame has no batch, or the batch has a producer id and the stream has none */
     static RecordBatch batch(ReceivedFrame frame, boolean hasProducer) {
         RecordBatch batch = frame.batch();
         if (batch == null) {

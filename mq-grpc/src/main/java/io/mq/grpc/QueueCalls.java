@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The single calls about queue groups and scheduled messages. */
+/** Implements the unary calls for queue groups and scheduled messages. */
 final class QueueCalls {
     private final SignedCalls calls;
     private final Answers answers;
@@ -35,7 +35,7 @@ final class QueueCalls {
         this.answers = answers;
     }
 
-    /** The service, with these calls in the place of its own. */
+    /** Returns a copy of the service in which this class handles the queue calls. */
     ServerServiceDefinition in(ServerServiceDefinition service) {
         RawMethods methods = new RawMethods(service);
         methods.replace(MessageQueueServiceGrpc.getReceiveMethod(), this::receive);
@@ -124,7 +124,8 @@ final class QueueCalls {
                     .thenComposeAsync(Parcel::open, loop);
             call.setOnCancelHandler(() -> {
                 outlet.end();
-                // An answer that was made may have arrived.
+                // Release the leases only if the response is not complete yet. Otherwise the client may have received
+                // it.
                 if (!answer.isDone() && !leased.cancel(false)) {
                     var unused = leased.thenAcceptAsync(Parcel::release, loop);
                 }

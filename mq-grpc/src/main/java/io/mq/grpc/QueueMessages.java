@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-/** Translates what consumers of queue groups send and are sent. */
+/** Converts the requests and responses of queue group workers. */
 final class QueueMessages {
     private QueueMessages() {}
 
@@ -117,7 +117,7 @@ final class QueueMessages {
         return answer.build();
     }
 
-    /** The broker's constant of the same name. */
+    /** Returns the broker's enum constant that has the same name as the given protobuf constant. */
     static <E extends Enum<E>> E constant(String field, Enum<?> given, E[] known) {
         for (E constant : known) {
             if (constant.name().equals(given.name())) {

@@ -18,24 +18,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
-/** An open Consume call in a queue group: sends leased messages, and reads their settlements all the while. */
+/** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
 final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mode {
-    /** Beyond so many settlements without an answer, the worker is read from no further. */
+    /** The stream stops reading requests when this many settlements are in progress or have unread responses. */
     private static final int UNANSWERED_MAX = 4000;
 
     private final ConsumeConfig config;
     private final String client;
     private final ConsumerCredit credit = new ConsumerCredit();
 
-    /** Null before the first request. */
+    /** Null until the first request arrives. */
     private ConsumeInit init;
 
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** Settlements that are under way. */
+    /** The number of settlements in progress, plus one for each request that carried them. */
     private int settling;
 
-    /** Answers that were sent since the socket last took everything. */
+    /** The number of settlements, counted like {@link #settling}, whose responses may still be in the send buffer. */
     private int unread;
 
     private boolean isReading;

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** An open Subscribe call in a queue group. The group says how many unsettled messages it holds. */
+/** Handles a Subscribe call in a queue group. The group's prefetch setting limits the call's unsettled messages. */
 final class QueueSubscriber extends WorkerCall<Message> {
     QueueSubscriber(
             Session session,

@@ -5,10 +5,10 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.protobuf.ProtoUtils;
 import java.io.InputStream;
 
-/** An answer that is written to the wire as it is, or as protobuf does it. */
+/** A response that supplies its own wire bytes, either already encoded or serialized from a protobuf message. */
 interface RawAnswer {
 
-    /** The bytes; asked for once, and read before the call that sends the answer returns. */
+    /** Returns the encoded response. gRPC calls this once, and reads the stream before the send returns. */
     InputStream stream();
 
     static <T extends Message> RawAnswer of(T message) {

@@ -12,21 +12,25 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** Messages of a call that is passed on as they are. Each can be read once, and only while it is being handed over. */
+/**
+ * A marshaller that leaves the messages of a forwarded call unparsed. Each message can be read only once, and only
+ * during the callback that delivers it.
+ */
 final class RawBytes implements Marshaller<InputStream> {
 
     private static final RawBytes MARSHALLER = new RawBytes();
 
     private RawBytes() {}
 
-    /** The same method, of whose messages nothing is known, as its caller sees it. */
+    /** Returns a descriptor for serving the method with unparsed messages. */
     static MethodDescriptor<InputStream, InputStream> received(MethodDescriptor<?, ?> method) {
         return method.toBuilder(MARSHALLER, MARSHALLER).build();
     }
 
     /**
-     * The same method, of whose messages nothing is known, to be called elsewhere. It passes for one with streams, which
-     * makes no difference on the wire: of a single request, gRPC would not say when there is room for it.
+     * Returns a descriptor for calling the method on another node with unparsed messages. The type is always
+     * bidirectional streaming, because gRPC does not report readiness for single-request calls. The type makes no
+     * difference on the wire.
      */
     static MethodDescriptor<InputStream, InputStream> passedOn(MethodDescriptor<?, ?> method) {
         return method.toBuilder(MARSHALLER, MARSHALLER)
@@ -35,14 +39,14 @@ final class RawBytes implements Marshaller<InputStream> {
     }
 
     /**
-     * The same message, of which {@link InputStream#available} tells the length. One that came compressed has to be
-     * restored for that; gRPC sees to it that it gets no larger than a message may be.
+     * Returns the message as a stream whose {@link InputStream#available} is its full length. A compressed message is
+     * decompressed into memory for this. gRPC enforces the maximum message size during decompression.
      */
     static InputStream ofKnownLength(InputStream message) throws IOException {
         return message instanceof KnownLength ? message : new Restored(message.readAllBytes());
     }
 
-    /** The same message, which can be read later. */
+    /** Copies a message to the heap, so that it can be read after the callback that delivered it has returned. */
     static InputStream kept(InputStream message) {
         try {
             return new Restored(message.readAllBytes());
@@ -51,7 +55,7 @@ final class RawBytes implements Marshaller<InputStream> {
         }
     }
 
-    /** What is in a {@linkplain #kept kept} message, which is still to be read. */
+    /** Returns the bytes of a message from {@link #kept}, without consuming the stream. */
     static byte[] peek(InputStream kept) {
         return ((Restored) kept).content;
     }
@@ -66,7 +70,7 @@ final class RawBytes implements Marshaller<InputStream> {
         }
     }
 
-    /** How many bytes are left of a message that was read here. */
+    /** Returns the remaining bytes of a message whose stream has a known length. */
     static int length(InputStream message) {
         try {
             return message.available();

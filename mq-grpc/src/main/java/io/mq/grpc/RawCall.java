@@ -10,16 +10,17 @@ import io.grpc.Status;
 import java.io.InputStream;
 
 /**
- * A call that came in to be passed on, with unread messages, to the method of this node that reads and answers them.
+ * Adapts a call with unparsed messages to this node's own handler for the method. Used when a call was accepted for
+ * forwarding or routing, but is then served locally.
  *
- * <p>Begins on the thread that serves the call; then as safe as any call.
+ * <p>Must be started on the call's event loop. After that, it is as thread-safe as any other {@link ServerCall}.
  */
 final class RawCall<Q, A> extends ServerCall<Q, A> {
 
     private final ServerCall<InputStream, InputStream> raw;
     private final MethodDescriptor<Q, A> method;
 
-    /** What the method asks for before it can be told anything; negative once it can. */
+    /** The number of messages that the handler requested before {@link #begin} was called, or -1 afterwards. */
     private int askedEarly;
 
     private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {
@@ -28,8 +29,8 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     }
 
     /**
-     * Starts the method; answers who is to be told what its caller does. Nothing is asked of the caller before {@link
-     * Reading#begin}: the answer might come before this has returned.
+     * Starts the local handler and returns the listener for the call's events. No message is requested from the caller
+     * until {@link Reading#begin}, because it could arrive before this method has returned the listener.
      */
     static <Q, A> Reading<Q> start(
             ServerMethodDefinition<Q, A> method, ServerCall<InputStream, InputStream> raw, Metadata headers) {
@@ -48,9 +49,9 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
         }
 
         /**
-         * To be called once.
+         * Requests from the caller the messages that the handler has asked for so far. Must be called once.
          *
-         * @param given how many messages the method has got before, which its caller need not be asked for
+         * @param given the number of messages already delivered to the handler, which are not requested again
          */
         void begin(int given) {
             call.begin(given);

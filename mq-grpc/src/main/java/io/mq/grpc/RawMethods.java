@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** A service in which some methods read or write their messages without protobuf's objects. */
+/** Builds a copy of a service in which some methods have different marshallers or handlers. */
 final class RawMethods {
 
     private final ServerServiceDefinition service;
     private final Map<String, ServerMethodDefinition<?, ?>> replaced = new HashMap<>();
 
-    /** @param service all of whose methods stay as they are, at first */
+    /** @param service the original service; methods that are not replaced stay unchanged */
     RawMethods(ServerServiceDefinition service) {
         this.service = service;
     }
 
-    /** Has a method's messages read and written like this. */
+    /** Replaces a method's marshallers and handler. */
     <Q, A> RawMethods replace(
             MethodDescriptor<?, ?> method,
             Marshaller<Q> requests,
@@ -36,7 +36,7 @@ final class RawMethods {
         return this;
     }
 
-    /** Has another serve a method that keeps its messages. */
+    /** Replaces a unary method's handler and keeps its marshallers. */
     <Q, A> void replace(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) {
         replaced.put(
                 method.getFullMethodName(), ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler)));
@@ -48,7 +48,7 @@ final class RawMethods {
                 method -> replaced.getOrDefault(method.getMethodDescriptor().getFullMethodName(), method));
     }
 
-    /** The service with what becomes of each of its methods. */
+    /** Returns a copy of the service with {@code change} applied to each method. */
     static ServerServiceDefinition each(
             ServerServiceDefinition service, UnaryOperator<ServerMethodDefinition<?, ?>> change) {
         ServiceDescriptor original = service.getServiceDescriptor();

@@ -21,17 +21,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Methods that refuse a request which is no message. Of that, gRPC would tell its sender UNKNOWN, and the log that the
- * server has a defect.
+ * Wraps methods so that a malformed request is rejected as a client error. By default, gRPC would return UNKNOWN and
+ * log the parse failure as a server bug.
  */
 final class ReadRequests {
 
     private ReadRequests() {}
 
-    /** Stands in the place of a request that cannot be read. */
+    /** A placeholder for a request that could not be parsed. */
     private record Unreadable(StatusRuntimeException refusal) {}
 
-    /** The service, with all its methods like that. */
+    /** Wraps every method of the service. */
     static ServerServiceDefinition of(ServerServiceDefinition service) {
         return RawMethods.each(service, ReadRequests::of);
     }
@@ -44,7 +44,7 @@ final class ReadRequests {
                 (call, headers) -> start(method, call, headers));
     }
 
-    @SuppressWarnings("unchecked") // No handler asks its call for the type of its requests.
+    @SuppressWarnings("unchecked") // No handler uses the request type of its call.
     private static <Q, A> Listener<Object> start(
             ServerMethodDefinition<Q, A> method, ServerCall<Object, A> call, Metadata headers) {
         return new Requests<>(
@@ -64,7 +64,7 @@ final class ReadRequests {
             try {
                 if (method.getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller) {
                     stream = checked((Message) marshaller.getMessagePrototype(), received);
-                    // Protobuf does not say which text is wrong; that takes a second look.
+                    // Protobuf does not report which field has invalid UTF-8, so allow a second pass to find it.
                     stream.mark(Integer.MAX_VALUE);
                 }
                 return method.parseRequest(stream);
@@ -97,7 +97,7 @@ final class ReadRequests {
                     Map.of("field", text.orElse("request"))));
         }
 
-        /** The field whose text is not UTF-8; empty where there is none, or the bytes cannot be had again. */
+        /** Returns the string field with invalid UTF-8, or empty if there is none or the stream cannot be reread. */
         private Optional<String> notUtf8(InputStream stream) {
             if (!stream.markSupported()
                     || !(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) {
@@ -112,7 +112,7 @@ final class ReadRequests {
         }
     }
 
-    /** Passes requests on to their handler, to whom one that cannot be read is as if the client had gone. */
+    /** Passes requests to the handler. A malformed request closes the call, and the handler sees a cancellation. */
     private static final class Requests<Q> extends Listener<Object> {
 
         private final ServerCall<?, ?> call;

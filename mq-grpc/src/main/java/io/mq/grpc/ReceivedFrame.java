@@ -6,11 +6,11 @@ import io.mq.proto.Durability;
 import java.util.OptionalInt;
 
 /**
- * One batch of a PublishStream or PublishBatch call, as it was read off the wire.
+ * One batch of a PublishStream or PublishBatch call, as parsed from the request.
  *
- * @param topic empty on a stream, whose init has it
+ * @param topic empty in a PublishStream call, whose {@code init} request names the topic
  * @param frameId 0 in a PublishBatch call
- * @param batch null where the request has none
+ * @param batch null if the request has no batch
  */
 record ReceivedFrame(
         String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability, Due due) {}

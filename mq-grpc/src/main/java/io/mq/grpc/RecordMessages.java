@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Translates messages on their way in and out. */
+/** Converts published and delivered messages between their protobuf form and the broker's types. */
 final class RecordMessages {
 
     private RecordMessages() {}
@@ -117,9 +117,9 @@ final class RecordMessages {
     }
 
     /**
-     * What is not stored with a record is put beside it.
+     * Builds a message from the stored record and its delivery metadata, such as the topic and offset.
      *
-     * @throws InvalidBatchException where the record cannot be read
+     * @throws InvalidBatchException if the record is malformed
      */
     static Message toProto(Delivery delivery) {
         return content(delivery.record())
@@ -132,7 +132,7 @@ final class RecordMessages {
                 .build();
     }
 
-    /** The stored bytes are the answer's own fields 2, 3 and 6. */
+    /** Parses a stored record directly as a {@link Message}. Both use field numbers 2, 3 and 6 for their content. */
     private static Message.Builder content(ByteBuffer record) {
         if (RecordCodec.hasManyHeaders(record)) {
             return decodedContent(record);
@@ -143,7 +143,7 @@ final class RecordMessages {
             in.checkLastTagWas(0);
             return content.clearToken();
         } catch (IOException e) {
-            // Or the record has fields that are unknown in one, and something else in an answer.
+            // The record is malformed, or has unknown fields whose numbers clash with fields of {@link Message}.
             return decodedContent(record);
         }
     }
@@ -163,7 +163,10 @@ final class RecordMessages {
         return content;
     }
 
-    /** On the wire this equals the map of headers, which would take several times the heap. */
+    /**
+     * Wraps the encoded headers as unknown fields. These serialize to the same bytes as a map of headers, which would
+     * need several times as much heap.
+     */
     private static UnknownFieldSet asField(EncodedHeaders headers) {
         UnknownFieldSet.Field.Builder entries = UnknownFieldSet.Field.newBuilder();
         for (int number = 0; number < headers.size(); number++) {

@@ -20,16 +20,18 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * What the first request of a call says of who serves it.
+ * The routing information in a call's first request, which determines the node that serves the call.
  *
- * @param group that it is about; empty for a reader that has none
- * @param topics that whoever serves it has to know from the beginning
- * @param wantsMessages whether it is a consumer's call that messages are sent on
- * @param shard the only one whose messages are wanted
+ * @param group the consumer group, or an empty string for a consumer without a group
+ * @param topics the topics that the serving node must know before the call starts
+ * @param wantsMessages whether this is a Subscribe call or a Consume call in log mode
+ * @param shard the shard to read from, if the call reads only one shard
  */
 record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard) {
 
-    /** Of a request that cannot be read: whoever serves it refuses it. */
+    /**
+     * The address of a malformed request. The choice of node does not matter, because every node rejects the request.
+     */
     private static final RequestAddress ANYWHERE = ofGroup("");
 
     private static final Map<String, Reading> BY_METHOD = Map.of(
@@ -85,18 +87,21 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
         return new RequestAddress(group, topics, true, ofShard);
     }
 
-    /** The name of the readers that it is about: that of their group, or of the topic where there is none. */
+    /** Returns the key that selects the coordinator: the group's name, or the first topic if there is no group. */
     String home() {
         return group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group;
     }
 
-    /** Whether this node knows enough to say who serves the call: a new group may be a queue group, or have a filter. */
+    /**
+     * Returns whether this node has enough metadata to route the call. An unknown group is not enough, because it may
+     * be a newly created queue group or have a filter.
+     */
     boolean isKnownTo(Broker broker) {
         return broker.knowsTopics(topics)
                 && (!wantsMessages || shard.isPresent() || group.isEmpty() || broker.knowsGroup(group));
     }
 
-    /** Whose leader serves the call; {@link Leadership#ALONE} stands for this node. */
+    /** Returns the leadership of the shard whose leader serves the call, or {@link Leadership#ALONE} for this node. */
     Leadership server(Broker broker) {
         if (shard.isPresent()) {
             List<Leadership> shards = broker.leaderships();
@@ -108,7 +113,7 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
                 : broker.home(home());
     }
 
-    /** Whether the requests of a method say who serves them. */
+    /** Returns whether calls of this method are routed by their first request. */
     static boolean isIn(String method) {
         return BY_METHOD.containsKey(method);
     }
@@ -121,7 +126,7 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
         }
     }
 
-    /** @param request the first of a {@code Consume} call */
+    /** Returns whether the first request of a {@code Consume} call selects queue mode. */
     static boolean beginsQueueStream(byte[] request) {
         try {
             return ConsumeRequest.parseFrom(request).getInit().getAckMode() == AckMode.QUEUE;

@@ -12,15 +12,15 @@ import java.io.InputStream;
 import java.util.Map;
 
 /**
- * Counts the elements of a large request before it is parsed. An empty list element takes 2 bytes on the wire and about 100
- * on the heap, so the limit on a request's bytes does not bound its memory.
+ * Limits the number of fields and list elements in a large request before it is parsed. An empty list element takes 2
+ * bytes on the wire but about 100 on the heap, so the request size limit alone does not bound memory use.
  */
 final class RequestElements {
 
-    /** Above the 100,000 headers that mq.limits.headers-max permits at most. No other list may be that long. */
+    /** Exceeds 100,000, the highest value of {@code mq.limits.headers-max}. All other lists have lower limits. */
     static final int MAX = 128 << 10;
 
-    /** A request that is no larger cannot have too many. */
+    /** A request up to this size cannot exceed {@link #MAX} elements, so it is not checked. */
     static final int UNCOUNTED_BYTES_MAX = 2 * MAX;
 
     private final CodedInputStream in;
@@ -31,15 +31,15 @@ final class RequestElements {
     }
 
     /**
-     * @param request supports {@link InputStream#mark}, and is back at its start afterwards
-     * @throws BrokerException {@link Reason#INVALID_FIELD}
+     * @param request must support {@link InputStream#mark}; it is reset to its start after the check
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the request has too many elements
      */
     static void requireFew(Descriptor type, InputStream request) throws IOException {
         request.mark(Integer.MAX_VALUE);
         try {
             new RequestElements(request).count(type);
         } catch (InvalidProtocolBufferException malformed) {
-            // The parser stops at the same place, and describes the error.
+            // The protobuf parser will fail at the same position and report the error.
         }
         request.reset();
     }

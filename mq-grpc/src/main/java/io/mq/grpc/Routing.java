@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides for each call, when it begins, whether this node serves it or another one. A node that has no others, or leads their
- * only shard, pays nothing for it after that.
+ * Decides at the start of each call whether this node serves or forwards it. On a single node, or on the leader of a
+ * cluster's only shard, routing adds no cost after that decision.
  */
 final class Routing extends HandlerRegistry {
 
-    /** Calls about messages that need no member of a group. */
+    /** The calls that need no group coordinator. A follower serves them itself if it accepts publishes. */
     private static final Set<String> FOR_ANY_NODE = Set.of(
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
@@ -39,7 +39,7 @@ final class Routing extends HandlerRegistry {
     private final Map<String, ServerMethodDefinition<?, ?>> here = new HashMap<>();
     private final Map<String, ServerMethodDefinition<?, ?>> elsewhere = new HashMap<>();
 
-    /** Those whose requests say where. */
+    /** The methods whose calls are routed by their first request. */
     private final Map<String, ServerMethodDefinition<?, ?>> addressed = new HashMap<>();
 
     Routing(Broker broker, ServerServiceDefinition service, Forwarding forwarding) {

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Translates seeks. */
+/** Converts the request and response of Seek. */
 final class SeekMessages {
 
     private SeekMessages() {}
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where it does not say to which place: a guess could lose messages */
+    /**
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the target position is not set. There is no default,
+     *     because a wrong position could skip messages.
+     */
     static SeekRequest request(io.mq.proto.SeekRequest request) {
         if (request.getTo().getPositionCase() == PositionCase.POSITION_NOT_SET) {
             throw BrokerException.of(

@@ -15,27 +15,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the responses that gRPC buffers for clients that read slowly or not at all, apart from those in the {@link SendRoom}.
- * When half of the share is in use, calls buffer less. When all of it is, the call that has waited longest is reset.
+ * Bounds the memory of responses that gRPC buffers for slow or stalled clients. Large messages are charged to the
+ * {@link SendRoom} instead. When half of the budget is in use, each call may buffer less. When the budget is exceeded,
+ * the call that has been stalled longest is reset.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class SendBuffers {
 
     private static final Logger LOG = System.getLogger(SendBuffers.class.getName());
 
-    /** What a call may buffer while memory is short. */
+    /** The number of bytes that a call may buffer while memory is low. */
     static final int SHORT_READY_BYTES = 4 << 10;
 
-    /** Netty's objects around a message, which outweigh a small one. */
+    /** The heap overhead of Netty's objects per buffered message, which exceeds the size of a small message. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
     private final MemoryAccount memory;
 
-    /** Calls that are not ready, longest first. Guarded by {@code this}. */
+    /** The calls with charged, unsent responses, longest stalled first. Guarded by {@code this}. */
     private final Set<Call<?, ?>> stalled = new LinkedHashSet<>();
 
-    /** Open calls that may send more than one response. */
+    /** The number of open calls with streaming responses. */
     private final AtomicInteger streams = new AtomicInteger();
 
     SendBuffers(MemoryAccount memory) {
@@ -46,18 +47,25 @@ final class SendBuffers {
         return memory.isHalfFull();
     }
 
-    /** Whether messages should wait in the {@link SendRoom} instead, before calls have to be reset here. */
+    /** Returns whether new messages should wait for the {@link SendRoom}, so that this budget need not reset calls. */
     boolean isNearlyFull() {
         return memory.used() >= memory.limit() / 4 * 3;
     }
 
-    /** A stream is charged only once it is not ready, so the thresholds of all streams together must fit the share. */
+    /**
+     * Returns the highest ready threshold that a stream may use. Bytes below the threshold are not charged, so the
+     * thresholds of all streams together must fit in the budget.
+     */
     private int readyBytesMax() {
         long bytes = memory.limit() / 2 / Math.max(1, streams.get());
         return (int) Math.min(Integer.MAX_VALUE, Math.max(SHORT_READY_BYTES, bytes));
     }
 
-    /** @param sentBytes how much the call has written so far */
+    /**
+     * Wraps a call so that its unsent responses are charged to this budget.
+     *
+     * @param sentBytes returns the number of bytes that the call has sent so far
+     */
     <Q, A> Call<Q, A> charge(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
         return new Call<>(call, outlet, sentBytes);
     }
@@ -94,23 +102,26 @@ final class SendBuffers {
         }
     }
 
-    /** A call that is charged from the message that makes it not ready until it is ready again. One thread at a time sends. */
+    /**
+     * A call whose buffered responses are charged to the budget from the moment it stops being ready until it is ready
+     * again. Only one thread at a time may send.
+     */
     final class Call<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private final Outlet outlet;
         private final LongSupplier sentBytes;
 
-        /** gRPC's default, unless the handler sets another. */
+        /** The ready threshold that the handler has set, initially gRPC's default. */
         private int wantedReadyBytes = 32 << 10;
 
         private int readyBytes = wantedReadyBytes;
 
         private long messages;
 
-        /** Written while holding the lock of the {@link SendBuffers}. */
+        /** The bytes charged for this call. Written only while holding the {@link SendBuffers} lock. */
         private volatile long charged;
 
-        /** Guarded by the same lock. */
+        /** Guarded by the {@link SendBuffers} lock. */
         private boolean hasEnded;
 
         private Call(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
@@ -134,8 +145,8 @@ final class SendBuffers {
         public void sendMessage(A message) {
             int earlierReadyBytes = readyBytes;
             int allowed = Math.min(wantedReadyBytes, readyBytesMax());
-            // gRPC calls onReady when the queue drains below the threshold, but not when the threshold rises above the
-            // queue.
+            // Raise the threshold only while the call is ready. gRPC does not call {@code onReady} when a call becomes
+            // ready through a higher threshold.
             if (allowed < readyBytes || (allowed > readyBytes && !isShort() && isReady())) {
                 useThreshold(allowed);
             }
@@ -147,7 +158,7 @@ final class SendBuffers {
             }
             long bytes = sentBytes.getAsLong() - before;
             if (isUnary()) {
-                // gRPC holds a single response back until the call closes, and counts as ready meanwhile.
+                // gRPC holds a unary response until the call closes, and reports the call as ready in the meantime.
                 if (bytes > SHORT_READY_BYTES) {
                     add(this, bytes);
                 }
@@ -163,7 +174,7 @@ final class SendBuffers {
             }
         }
 
-        /** gRPC tells only that less than the threshold was unsent before this message. */
+        /** Estimates the memory of earlier unsent responses. gRPC reveals only that they were below the threshold. */
         private long earlierUnsent(long earlierBytes, int earlierReadyBytes) {
             long bytes = Math.min(earlierReadyBytes, earlierBytes);
             return bytes == 0 ? 0 : bytes + MESSAGE_OVERHEAD_BYTES * (bytes * messages / earlierBytes);
@@ -184,7 +195,7 @@ final class SendBuffers {
             remove(this, true);
         }
 
-        /** The call's listener, which also releases what is charged. */
+        /** Wraps the call's listener to release the charge when the call becomes ready or ends. */
         Listener<Q> listenedToBy(Listener<Q> handler) {
             streams.addAndGet(isUnary() ? 0 : 1);
             return new SimpleForwardingServerCallListener<>(handler) {

@@ -14,23 +14,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The memory in which large messages wait for their sockets, of all calls together: gRPC copies a message whole before
- * the socket has taken any of it. A call that finds no room waits for its turn. One that holds room while its client
- * takes nothing is ended, if others wait. Smaller pieces count in the {@link SendBuffers}.
+ * The memory budget, shared by all calls, for large messages that are being sent. gRPC copies a whole message into its
+ * buffers before the socket accepts any of it. A call waits in a queue if the budget is exhausted. While calls are
+ * waiting, a call that holds memory is ended if its client stops reading. Smaller messages are charged to the
+ * {@link SendBuffers}.
  *
- * <p>Connections take turns, one call each. A connection that had a call ended comes after all others for a while.
+ * <p>Connections are served round-robin, one call per turn. A connection is demoted to the lowest priority for a while
+ * after one of its calls was ended for stalling.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class SendRoom {
 
-    /** How long a client may take nothing while few others wait. */
+    /** How long a client may go without reading while few other calls are waiting for memory. */
     static final Duration STUCK_MAX = Duration.ofSeconds(10);
 
-    /** The same while many do. */
+    /** How long a client may go without reading while many other calls are waiting for memory. */
     static final Duration STUCK_MIN = Duration.ofSeconds(2);
 
-    /** How long a connection comes last after a call of it was ended. Limited, so that its other calls do not starve. */
+    /**
+     * How long a connection has the lowest priority after a call stalled. Limited, so that its other calls do not
+     * starve.
+     */
     static final Duration DEMOTION = Duration.ofMinutes(1);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -40,35 +45,35 @@ final class SendRoom {
     private final MemoryAccount memory;
     private final LongSupplier nanoTime;
 
-    /** Guarded by {@code this}, with all that follows. */
+    /** The total size of the waiting messages. This field and the following ones are guarded by {@code this}. */
     private long waitingBytes;
 
-    /** Those that hold room, in the order in which they got it. */
+    /** The calls that hold a reservation, oldest reservation first. */
     private final Set<Place> holders = new LinkedHashSet<>();
 
-    /** The connections that have waiting calls, in the order of their turns. */
+    /** The connections that have waiting calls, in round-robin order. */
     private final Set<Connection> turns = new LinkedHashSet<>();
 
-    /** The same for demoted connections, which are served only while {@link #turns} is empty. */
+    /** The demoted connections that have waiting calls. They are served only while {@link #turns} is empty. */
     private final Set<Connection> lastTurns = new LinkedHashSet<>();
 
     private enum State {
-        /** Neither has room nor waits for some. */
+        /** Neither holds nor waits for a reservation. */
         OUTSIDE,
         WAITING,
-        /** Has room and has not sent yet what it is for. */
+        /** Holds a reservation, but has not sent the message yet. */
         ADMITTED,
         SENDING,
         ENDED
     }
 
-    /** @param memory a single message that is larger than its limit goes when no other is there */
+    /** @param memory the budget; a message that exceeds the whole budget is admitted when no other is being sent */
     SendRoom(MemoryAccount memory, LongSupplier nanoTime) {
         this.memory = memory;
         this.nanoTime = nanoTime;
     }
 
-    /** To be called once for each connection; it need not be closed. */
+    /** Creates the wait queue for one connection. The queue does not need to be closed. */
     Connection connection() {
         return new Connection();
     }
@@ -78,7 +83,7 @@ final class SendRoom {
                 this::endStuck, CHECK_INTERVAL.toNanos(), CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Has calls ended whose clients take nothing, no more than the others need; to be called regularly. */
+    /** Ends calls whose clients have stopped reading, but only as many as the waiting calls need. Runs periodically. */
     void endStuck() {
         List<Place> stuck = new ArrayList<>();
         List<Place> unused = new ArrayList<>();
@@ -104,7 +109,7 @@ final class SendRoom {
                 needed -= isStuck || holder.isEnding ? holder.bytes : 0;
             }
             List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
-            // Another call may be first now, and fit.
+            // A demotion may have moved a smaller message to the head of the queue.
             admitted = admit();
         }
         admitted.forEach(place -> place.onAdmitted.run());
@@ -119,13 +124,15 @@ final class SendRoom {
         }
     }
 
-    /** The shorter, the more often the room has to be filled for all that wait. */
+    /** Returns how long a client may go without reading. The limit shrinks as the waiting bytes grow. */
     private Duration stuckLimit() {
         Duration shared = STUCK_MAX.dividedBy(1 + waitingBytes / memory.limit());
         return shared.compareTo(STUCK_MIN) < 0 ? STUCK_MIN : shared;
     }
 
-    /** Admits those whose turn it is; the caller tells them, without the lock. */
+    /**
+     * Grants reservations in queue order while they fit. The caller must notify the returned calls outside the lock.
+     */
     private List<Place> admit() {
         List<Place> admitted = new ArrayList<>();
         while (!turns.isEmpty() || !lastTurns.isEmpty()) {
@@ -145,10 +152,10 @@ final class SendRoom {
         return admitted;
     }
 
-    /** The calls of one connection. Guarded by the room's lock. */
+    /** The waiting calls of one connection. Guarded by the {@link SendRoom} lock. */
     final class Connection {
 
-        /** In the order in which they came. */
+        /** In arrival order. */
         private final Set<Place> waiting = new LinkedHashSet<>();
 
         private boolean isDemoted;
@@ -157,10 +164,10 @@ final class SendRoom {
         private Connection() {}
 
         /**
-         * The place of a call, outside at first.
+         * Creates the reservation state for one call, which initially holds no memory.
          *
-         * @param onAdmitted run by any thread when the call no longer waits
-         * @param onStuck run by any thread to end the call at once, which then has to {@link Place#end}
+         * @param onAdmitted runs on any thread when a pending reservation is granted
+         * @param onStuck runs on any thread to end the call immediately; the call must then invoke {@link Place#end}
          */
         Place place(Runnable onAdmitted, Runnable onStuck) {
             return new Place(this, onAdmitted, onStuck);
@@ -193,7 +200,7 @@ final class SendRoom {
             }
         }
 
-        /** Goes to the end of a queue, if it still has waiting calls. */
+        /** Moves this connection to the end of the normal or the demoted queue, or removes it if no call is waiting. */
         private void queueAgain(boolean asDemoted) {
             queue().remove(this);
             isDemoted = asDemoted;
@@ -207,20 +214,22 @@ final class SendRoom {
         }
     }
 
-    /** The place of one call, which has one message at a time in the room. */
+    /** The reservation state of one call. A call reserves memory for one message at a time. */
     final class Place {
 
         private final Connection connection;
         private final Runnable onAdmitted;
         private final Runnable onStuck;
 
-        /** Written while holding the room's lock. */
+        /** Written only while holding the {@link SendRoom} lock. */
         private volatile State state = State.OUTSIDE;
 
-        /** What it holds or waits for. Guarded by the room's lock, with all that follows. */
+        /**
+         * The bytes reserved or requested. This field and the following ones are guarded by the {@link SendRoom} lock.
+         */
         private int bytes;
 
-        /** When the client last took something. */
+        /** The time of the call's last progress: the grant, the start of the send or a read by the client. */
         private long movedNanos;
 
         private boolean isEnding;
@@ -231,22 +240,22 @@ final class SendRoom {
             this.onStuck = onStuck;
         }
 
-        /** Whether it waits for its turn. */
+        /** Returns whether the call is waiting for a reservation. */
         boolean isWaiting() {
             return state == State.WAITING;
         }
 
-        /** Whether it has room that it has not used yet. */
+        /** Returns whether the call holds a reservation that it has not used yet. */
         boolean isAdmitted() {
             return state == State.ADMITTED;
         }
 
-        /** Whether the socket has yet to take the message that is in the room. */
+        /** Returns whether the reserved message is still being written to the socket. */
         boolean isSending() {
             return state == State.SENDING;
         }
 
-        /** Whether there is room for a message; if not, the place waits for it. */
+        /** Reserves memory for a message and returns true. If none is available, queues the call and returns false. */
         boolean enter(int messageBytes) {
             List<Place> admitted;
             synchronized (SendRoom.this) {
@@ -265,14 +274,14 @@ final class SendRoom {
             return isAdmitted;
         }
 
-        /** The message is on its way, in the room that it was given. */
+        /** Records that the call has started to send the reserved message. */
         void sending() {
             synchronized (SendRoom.this) {
                 if (state == State.ENDED) {
                     return;
                 }
                 if (holders.add(this)) {
-                    // It was taken for unused just now.
+                    // The reservation was just reclaimed as unused, so charge it again.
                     memory.charge(bytes);
                 }
                 movedNanos = nanoTime.getAsLong();
@@ -280,19 +289,19 @@ final class SendRoom {
             }
         }
 
-        /** The client has taken some of the message. */
+        /** Records that the client has read part of the message. */
         void moved() {
             synchronized (SendRoom.this) {
                 movedNanos = nanoTime.getAsLong();
             }
         }
 
-        /** Gives the room back: the socket has taken the message, or none is sent. */
+        /** Releases the reservation, because the message has been written to the socket or will not be sent. */
         void leave() {
             leave(State.OUTSIDE);
         }
 
-        /** The call is over. */
+        /** Releases any reservation permanently, because the call has ended. */
         void end() {
             leave(State.ENDED);
         }

@@ -13,7 +13,10 @@ import io.mq.proto.Release;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** This node leads a shard, and sends those of its partitions that the consumer names. */
+/**
+ * The message source for a per-shard stream. This node leads the shard and sends the partitions that the consumer
+ * requests.
+ */
 record ShardSupply(Feeds feeds, StuckReaders stuck, String group, String client) implements Supply {
 
     @Override

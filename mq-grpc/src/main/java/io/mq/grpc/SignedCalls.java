@@ -31,15 +31,15 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Signs in whoever calls, before anything of the call is read, and gives it their {@link Session}. Where nobody signs in,
- * calls pay nothing.
+ * An interceptor that authenticates each call before any request is read, and stores the caller's {@link Session} in
+ * the call's context. It adds no cost when authentication is disabled.
  */
 final class SignedCalls implements ServerInterceptor {
 
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Says whose call it is that another node passes on. */
+    /** The header that identifies the original caller of a forwarded call. */
     static final Metadata.Key<String> CALLER = Metadata.Key.of(PassedOn.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Context.Key<Session> SESSION = Context.key("session");
@@ -55,13 +55,13 @@ final class SignedCalls implements ServerInterceptor {
         this.loops = loops;
     }
 
-    /** The session of the call on this thread. */
+    /** Returns the session of the current call. */
     Session ofCurrentCall() {
         Session session = SESSION.get();
         return session == null ? sessions.unsigned() : session;
     }
 
-    /** The same; empty where the call needs none. */
+    /** Returns the session of the current call, or empty if the call did not require authentication. */
     Optional<Session> ifSignedIn() {
         return Optional.ofNullable(SESSION.get());
     }
@@ -105,7 +105,9 @@ final class SignedCalls implements ServerInterceptor {
         return new Listener<>() {};
     }
 
-    /** What goes wrong here has no gRPC around it to tell the caller. */
+    /**
+     * Starts a call after asynchronous authentication. Runs outside gRPC's handler, so it must report failures itself.
+     */
     private static <Q> void beginLate(ServerCall<Q, ?> call, PendingCall<Q> pending, Supplier<Listener<Q>> begin) {
         try {
             pending.begin(() -> beginOrRefuse(call, begin));
@@ -114,7 +116,7 @@ final class SignedCalls implements ServerInterceptor {
         }
     }
 
-    /** A call that is refused has no handler, and is over. */
+    /** Starts the call's handler. If that fails, closes the call and returns a listener that ignores all events. */
     private static <Q> Listener<Q> beginOrRefuse(ServerCall<Q, ?> call, Supplier<Listener<Q>> begin) {
         try {
             return begin.get();
@@ -158,14 +160,14 @@ final class SignedCalls implements ServerInterceptor {
     }
 
     /**
-     * A call whose caller is not known yet: nothing of it is asked for, and what happens to it until its handler is there is
-     * kept. What was sent with the call may arrive while the handler begins.
+     * A listener for a call that is still being authenticated. It requests no messages, and buffers the call's events
+     * until the handler has started. Messages sent with the call may arrive while the handler is starting.
      */
     private static final class PendingCall<Q> extends Listener<Q> {
 
         private final Deque<Consumer<Listener<Q>>> events = new ArrayDeque<>();
 
-        /** Null until the call has begun. */
+        /** Null until the handler has started. */
         private Listener<Q> handler;
 
         private boolean isOver;

@@ -28,14 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * This node is a member at the group's home in its client's place, and sends the client what is assigned from its own replicas. The
- * client has one stream, which outlasts the failure of any other node.
+ * A proxy member, which joins a group at its coordinator on behalf of a client. It delivers the assigned partitions
+ * from this node's replicas. The client needs only one stream, which survives the failure of any other node.
  *
- * <p>Confined to the thread that serves the client, but for what says otherwise.
+ * <p>Confined to the client's event loop, except where noted.
  */
 final class StandIn implements Supply, HomeLink.Member {
 
-    /** The home is told so long after messages were sent, for all that are sent meanwhile. */
+    /** The delay between sending messages and reporting progress to the coordinator, so that reports are batched. */
     private static final long PROGRESS_MILLIS = 100;
 
     private final boolean hasGroup;
@@ -44,29 +44,29 @@ final class StandIn implements Supply, HomeLink.Member {
     private final Feeds feeds;
     private final Map<Key, Held> held = new HashMap<>();
 
-    /** Set by the threads that send. */
+    /** Whether a progress report is scheduled. Set by the delivery threads. */
     private final AtomicBoolean isProgressDue = new AtomicBoolean();
 
-    /** The partition of a reader that wants no other. */
+    /** The only partition to deliver, if the consumer requested a single partition. */
     private OptionalInt only = OptionalInt.empty();
 
     private Runnable onReady = () -> {};
 
     /**
-     * Completes when the client's commits so far are answered. They take another way to the log than the next owner's assignment,
-     * which must not overtake them.
+     * Completes when all of the client's commits so far have finished. A partition is released only after that. Commits
+     * reach the log by a different path than the next owner's assignment, which could otherwise overtake them.
      */
     private CompletableFuture<?> commits = CompletableFuture.completedFuture(null);
 
-    /** A partition from its assignment to its release. */
+    /** The state of an assigned partition until it is released. */
     private static final class Held {
         private final Key key;
         private final long generation;
 
-        /** Written by the threads that send. */
+        /** The next offset to send. Written by the delivery threads. */
         private volatile long position;
 
-        /** The position that the present home knows. */
+        /** The last position that the current coordinator knows. */
         private long told;
 
         private boolean isConfirmed;
@@ -95,8 +95,6 @@ final class StandIn implements Supply, HomeLink.Member {
         this.home = new HomeLink(homes, session, init, client, loop, this);
     }
 
-    // ---- what the client says
-
     @Override
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
         only = request.partition();
@@ -106,7 +104,8 @@ final class StandIn implements Supply, HomeLink.Member {
     @Override
     public void begin(Runnable whenReady) {
         onReady = whenReady;
-        // The Join call is made outside the context of the client's, whose end would cancel it before its last words.
+        // Start the Join call in a new task, outside the client call's gRPC context. Otherwise the end of the client's
+        // call would cancel it before the final progress report.
         loop.execute(home::open);
         var unused = feeds.ended().thenRunAsync(() -> afterCommits(this::leave), loop);
     }
@@ -118,7 +117,7 @@ final class StandIn implements Supply, HomeLink.Member {
         return committed;
     }
 
-    /** Any thread may call. */
+    /** Runs the task on the event loop after all commits so far have finished. May be called from any thread. */
     private void afterCommits(Runnable task) {
         loop.execute(() -> {
             var unused = commits.whenCompleteAsync((done, failure) -> task.run(), loop);
@@ -134,8 +133,6 @@ final class StandIn implements Supply, HomeLink.Member {
         tellAllProgress();
         home.close();
     }
-
-    // ---- what the home says
 
     @Override
     public List<Position> held() {
@@ -229,9 +226,7 @@ final class StandIn implements Supply, HomeLink.Member {
         feeds.end(reason);
     }
 
-    // ---- progress
-
-    /** Any thread may call. */
+    /** Records delivery progress and schedules a report to the coordinator. May be called from any thread. */
     private void sent(Held partition, long nextOffset) {
         partition.position = nextOffset;
         if (hasGroup && !isProgressDue.getAndSet(true)) {

@@ -4,15 +4,15 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 
-/** Translates places in a partition. */
+/** Converts start positions from their protobuf form. */
 final class StartPositions {
 
     private StartPositions() {}
 
     /**
-     * The beginning where nothing is said.
+     * Converts a position. An unset position means the earliest message.
      *
-     * @throws BrokerException {@link Reason#INVALID_FIELD}
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the position has an invalid timestamp
      */
     static StartPosition of(String field, io.mq.proto.StartPosition position) {
         return switch (position.getPositionCase()) {

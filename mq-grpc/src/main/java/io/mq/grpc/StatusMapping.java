@@ -24,10 +24,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The one place that turns errors of the broker into gRPC statuses. */
+/** Maps broker errors to and from gRPC statuses. No other class does this mapping. */
 final class StatusMapping {
 
-    /** The domain of {@link ErrorInfo}: whose reasons they are. */
+    /** The {@link ErrorInfo} domain, which identifies the error reasons as mq's. */
     static final String DOMAIN = "mq";
 
     private static final Logger LOG = System.getLogger(StatusMapping.class.getName());
@@ -37,10 +37,10 @@ final class StatusMapping {
 
     private StatusMapping() {}
 
-    /** Ends a call that has no observer, for this reason. */
+    /** Closes a call with the status for the given error. For calls that have no {@code StreamObserver}. */
     static void close(ServerCall<?, ?> call, Throwable reason) {
         if (Failures.cause(reason) instanceof BrokerException refusal) {
-            // gRPC's exception would walk the deep stack of a socket's thread for each refusal.
+            // Build the status directly. Creating a gRPC exception would capture a deep stack trace for each rejection.
             Status details = toStatus(refusal);
             Metadata trailers = new Metadata();
             trailers.put(DETAILS, details.toByteArray());
@@ -59,7 +59,7 @@ final class StatusMapping {
                 : StatusProto.toStatusRuntimeException(toStatus(refusal(cause)));
     }
 
-    /** The same for what has failed within a call that goes on. */
+    /** Converts an error to a {@link Failed} message, which reports one failed operation without ending the call. */
     static Failed toFailed(Throwable failure) {
         BrokerException refusal = refusal(Failures.cause(failure));
         Failed.Builder failed = Failed.newBuilder()
@@ -71,7 +71,9 @@ final class StatusMapping {
         return failed.build();
     }
 
-    /** Whether the same request may succeed later, after those before it where it came out of turn. */
+    /**
+     * Returns whether a retry may succeed. After a sequence gap, it may succeed once the earlier batches are stored.
+     */
     private static boolean isRetryable(Reason reason) {
         return switch (reason.kind()) {
             case RESOURCE_EXHAUSTED, UNAVAILABLE, OUTCOME_UNKNOWN -> true;
@@ -79,14 +81,17 @@ final class StatusMapping {
         };
     }
 
-    /** Whether a status is an answer of a node's, and says more than gRPC would of itself. */
+    /** Returns whether the trailers contain error details, which means that an mq node sent the status and not gRPC. */
     static boolean hasDetails(Metadata trailers) {
         return StatusProto.fromStatusAndTrailers(io.grpc.Status.UNAVAILABLE, trailers)
                         .getDetailsCount()
                 > 0;
     }
 
-    /** What another node has refused a call with; empty where the status is gRPC's own, or has a reason that is unknown here. */
+    /**
+     * Converts another node's error status back to a broker error. Returns empty if gRPC itself generated the status,
+     * or if this node does not know the reason.
+     */
     static Optional<BrokerException> fromStatus(Throwable failure) {
         Status status = StatusProto.fromThrowable(failure);
         if (status == null) {
@@ -157,7 +162,7 @@ final class StatusMapping {
             case ABORTED -> Code.ABORTED;
             case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
             case UNAVAILABLE -> Code.UNAVAILABLE;
-            // The caller knows as little as after a deadline of its own, and has to do the same.
+            // As after a deadline, the caller does not know whether the request took effect and must handle both cases.
             case OUTCOME_UNKNOWN -> Code.DEADLINE_EXCEEDED;
             case DATA_LOSS -> Code.DATA_LOSS;
             case UNAUTHENTICATED -> Code.UNAUTHENTICATED;

@@ -15,9 +15,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A message that consists of stored batches, as they are, between a few fields of its own. The stored bytes are the
- * encoding of its field 1, {@code repeated RecordBatch batches}; they go to the socket's buffers as they came from the
- * disk.
+ * Streams a protobuf message that consists of stored batches and a few other fields. The stored bytes are already the
+ * encoding of field 1, {@code repeated RecordBatch batches}, so they are copied to the socket buffers unchanged.
  */
 final class StoredBatches extends InputStream implements KnownLength, Drainable {
 
@@ -32,17 +31,17 @@ final class StoredBatches extends InputStream implements KnownLength, Drainable 
         this.behind = behind;
     }
 
-    /** Writes fields. */
+    /** Writes the protobuf fields that accompany the batches. */
     interface Fields {
         void writeTo(CodedOutputStream out) throws IOException;
     }
 
-    /** The message alone. */
+    /** Returns a top-level message with the batches followed by the given fields. */
     static StoredBatches message(ByteBuffer batches, Fields behind) {
         return new StoredBatches(new byte[0], batches, encode(behind));
     }
 
-    /** The message as a field of another one, which has no others. */
+    /** Returns an outer message whose only field, {@code number}, holds the batches followed by the given fields. */
     static StoredBatches field(int number, ByteBuffer batches, Fields behind) {
         byte[] rest = encode(behind);
         byte[] before = encode(out -> {

@@ -4,7 +4,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.proto.ConsumeInit;
 import java.util.OptionalInt;
 
-/** Translates what a subscriber asks for. */
+/** Converts Subscribe requests. */
 final class SubscribeMessages {
 
     private SubscribeMessages() {}
@@ -19,7 +19,7 @@ final class SubscribeMessages {
                 StartPositions.of("start", request.getStart()));
     }
 
-    /** What the subscriber's home has to know. */
+    /** Returns the equivalent {@code init} request, which is the form that the group coordinator expects. */
     static ConsumeInit asInit(io.mq.proto.SubscribeRequest request) {
         return ConsumeInit.newBuilder()
                 .addTopics(request.getTopic())

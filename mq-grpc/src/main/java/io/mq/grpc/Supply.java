@@ -10,27 +10,28 @@ import io.mq.proto.LargeMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where the messages of one consumer's call come from, and who checks its commits.
+ * The source of messages for one consumer call. It also validates and stores the consumer's commits.
  *
- * <p>Called on the thread that serves the call; nothing here waits.
+ * <p>Methods are called on the call's event loop and must not block.
  */
 interface Supply {
 
-    /** @throws BrokerException where the consumer cannot be sent this topic */
+    /** @throws BrokerException if the consumer cannot subscribe to the topic */
     Subscription subscribe(SubscribeRequest request, Subscriber subscriber);
 
     /**
-     * To be called once, after all topics.
+     * Starts delivery. Must be called once, after all topics have been subscribed to.
      *
-     * @param onReady runs when the consumer is a member of its group, if it has one; a refusal ends the subscriptions instead
+     * @param onReady runs when the consumer has joined its group, if it has one. If joining fails, the subscriptions
+     *     end instead.
      */
     default void begin(Runnable onReady) {
         onReady.run();
     }
 
-    /** @throws BrokerException where the commit is refused at once */
+    /** @throws BrokerException if the commit is rejected immediately */
     CompletableFuture<Committed> commit(ConsumeCommit commit);
 
-    /** The client has ended its call after this message. */
+    /** Reports that the client cancelled its call after it was sent this large message. */
     void leftAfter(LargeMessage message);
 }

@@ -9,12 +9,12 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Finds the text in an encoded message that is not UTF-8: protobuf itself says only that there is some. */
+/** Finds the string field with invalid UTF-8 in an encoded message. Protobuf's own error does not name the field. */
 final class TextFields {
 
     private TextFields() {}
 
-    /** The path to the first such field, as {@code to.name} or {@code headers['colour']}. */
+    /** Returns the path of the first field with invalid UTF-8, such as {@code to.name} or {@code headers['colour']}. */
     static Optional<String> notUtf8(Descriptor type, ByteString message) throws IOException {
         CodedInputStream in = message.newCodedInput();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -44,7 +44,7 @@ final class TextFields {
                 : inner.map(name -> field.getName() + "." + name);
     }
 
-    /** The key of a map's entry, as far as it can be read. */
+    /** Returns the key of an encoded map entry, with any invalid UTF-8 replaced. */
     private static String key(ByteString entry) throws IOException {
         CodedInputStream in = entry.newCodedInput();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** Times and time spans as protobuf has them, and back. Source of the bounds: timestamp.proto and duration.proto. */
+/** Converts timestamps and durations to and from protobuf. The bounds come from timestamp.proto and duration.proto. */
 final class Times {
 
     private static final long TIMESTAMP_SECONDS_MIN = -62_135_596_800L;
@@ -39,13 +39,13 @@ final class Times {
                 .build();
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where it is no time between the years 1 and 9999 */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} unless the time is valid and within the years 1 to 9999 */
     static Instant instant(String field, Timestamp time) {
         requireWithin(field, time.getSeconds(), TIMESTAMP_SECONDS_MIN, TIMESTAMP_SECONDS_MAX, time.getNanos());
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where it is negative or longer than 10,000 years */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the duration is negative or longer than 10,000 years */
     static Duration duration(String field, com.google.protobuf.Duration duration) {
         requireWithin(field, duration.getSeconds(), 0, DURATION_SECONDS_MAX, duration.getNanos());
         return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Translates what is said about topics. */
+/** Converts topic settings and descriptions to and from protobuf messages. */
 final class TopicMessages {
 
     private TopicMessages() {}

@@ -15,9 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * An open call on which a worker of a queue group is sent leased messages: one parcel at a time, while its socket takes them.
+ * The base class for streams that deliver leased messages to a queue group worker. Sends one leased batch at a time,
+ * while the socket is writable.
  *
- * <p>Confined to the thread that serves the call, but for what {@link Worker} declares.
+ * <p>Confined to the call's event loop, except for the methods of {@link Worker}.
  */
 abstract class WorkerCall<A> implements Worker {
     final Session session;
@@ -26,16 +27,16 @@ abstract class WorkerCall<A> implements Worker {
     private final Outlet outlet;
     private final ConsumerPace pace;
 
-    /** Null until the group has taken the worker. */
+    /** Null until the worker has joined the group. */
     private Membership membership;
 
-    /** Null while the call lasts. */
+    /** The reason why the worker left. Null while the call is open. */
     private Parting parting;
 
-    /** Waits for memory; null where none does. */
+    /** The leased batch that is waiting for send memory, or null. */
     private Parcel waiting;
 
-    /** Whether a parcel is on its way from the dispatcher to the socket. */
+    /** Whether the dispatcher has handed over a leased batch that has not been passed to gRPC yet. */
     private volatile boolean isSending;
 
     private volatile int room;
@@ -54,12 +55,12 @@ abstract class WorkerCall<A> implements Worker {
         outlet.onAdmitted(() -> loop.execute(this::open));
     }
 
-    /** How many messages the worker has asked for. */
+    /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
 
     abstract void send(List<LeasedMessage> messages, Parcel parcel);
 
-    /** The group has taken the worker; messages follow. */
+    /** Called when the worker has joined the group, before the first message is sent. */
     void joined() {}
 
     void ended() {}
@@ -86,7 +87,9 @@ abstract class WorkerCall<A> implements Worker {
         return parting != null;
     }
 
-    /** To be called when the worker may have more room. */
+    /**
+     * Recomputes the available credit and wakes the dispatcher if there is any. Call whenever it may have increased.
+     */
     final void resume() {
         measureRoom();
         if (room > 0) {
@@ -145,7 +148,7 @@ abstract class WorkerCall<A> implements Worker {
     private void hand(List<LeasedMessage> messages, Parcel parcel) {
         outlet.send(() -> send(messages, parcel));
         pace.sent(messages.size(), parcel.bytes());
-        // The dispatcher must not see the room of before this parcel.
+        // Update the credit before clearing {@code isSending}, so that the dispatcher never sees a stale value.
         measureRoom();
         isSending = false;
         resume();
@@ -167,7 +170,7 @@ abstract class WorkerCall<A> implements Worker {
         leave(Parting.GONE);
     }
 
-    /** Answers false where it has left before. */
+    /** Leaves the group and releases the call's resources. Returns false if the worker has already left. */
     final boolean leave(Parting how) {
         if (hasEnded()) {
             return false;

@@ -1,2 +1,2 @@
-/** The gRPC edge: a Netty server of its own whose calls become calls of the broker. No rule of the broker lives here. */
+/** The gRPC API: a dedicated Netty server that translates gRPC calls into broker calls. It contains no broker logic. */
 package io.mq.grpc;
