@@ -24,7 +24,7 @@ final class GuessWatch extends ChannelOutboundHandlerAdapter {
      */
     static final int GUESSES_MAX = 20;
 
-    /** The delay before closing. Equals the longest wait that the login throttle imposes on an address. */
+    /** How long a throttled connection stays open without being read. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Channel socket;

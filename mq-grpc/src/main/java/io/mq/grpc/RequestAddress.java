@@ -93,8 +93,8 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
     }
 
     /**
-     * Returns whether this node has enough metadata to route the call. An unknown group is not enough, because it may
-     * be a newly created queue group or have a filter.
+     * Returns whether this node has enough metadata to route the call. To deliver messages, it must also know the
+     * group, because a newly created group may be a queue group or have a filter.
      */
     boolean isKnownTo(Broker broker) {
         return broker.knowsTopics(topics)
