@@ -25,14 +25,14 @@ import java.util.logging.LogRecord;
 import java.util.stream.IntStream;
 
 /**
- * Keeps each event as a line of JSON, in files that are turned over by size. Written on a thread of its own, so that a slow
- * disk delays no call; where events come faster than it writes, it says how many are missing.
+ * Writes audit events as JSON lines to files that are rotated by size. A dedicated thread writes, so a slow disk delays
+ * no call. If its queue overflows, events are dropped and their number is recorded.
  */
 public final class AuditFile implements Audit, Closeable {
 
     private static final Logger LOG = System.getLogger(AuditFile.class.getName());
 
-    /** The newest is {@code audit.0.jsonl}. */
+    /** The file name pattern. The newest file is {@code audit.0.jsonl}. */
     private static final String PATTERN = "audit.%g.jsonl";
 
     private static final int FILES = 10;
@@ -56,10 +56,10 @@ public final class AuditFile implements Audit, Closeable {
         });
     }
 
-    /** @param bytesMax of all files together */
+    /** @param bytesMax the size limit for all audit files together */
     public static AuditFile open(Path directory, long bytesMax) throws IOException {
         Files.createDirectories(directory);
-        // A percent sign has a meaning in the handler's pattern.
+        // Escape percent signs, which are special in a FileHandler pattern.
         String pattern = directory.toString().replace("%", "%%") + "/" + PATTERN;
         FileHandler file = new FileHandler(pattern, Math.max(1, bytesMax / FILES), FILES, true);
         file.setEncoding(StandardCharsets.UTF_8.name());
@@ -76,7 +76,7 @@ public final class AuditFile implements Audit, Closeable {
         }
     }
 
-    /** The writer's thread reads, so all earlier events are there and no file is turned over meanwhile. */
+    /** Reads on the writer thread, so that all earlier events are included and no file is rotated during the read. */
     @Override
     public CompletableFuture<List<Event>> last(int eventsMax) {
         List<Path> files = IntStream.range(0, FILES)
@@ -126,7 +126,7 @@ public final class AuditFile implements Audit, Closeable {
         }
     }
 
-    /** Writes what waits, and closes the file. */
+    /** Writes the queued events and closes the file. */
     @Override
     public void close() {
         writer.shutdown();

@@ -21,13 +21,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads the last events of an {@link AuditFile}, from the end of its files, which may be very large. */
+/**
+ * Reads the most recent events of an {@link AuditFile}. Reads only the end of each file, because the files can be very
+ * large.
+ */
 final class AuditTail {
 
-    /** A line has about 200 bytes; the span is doubled where it was too short. */
+    /**
+     * The number of bytes first read from the end of a file. It is doubled until it holds enough lines, of about 200
+     * bytes each.
+     */
     private static final int SPAN_BYTES_MIN = 32 << 10;
 
-    /** A damaged file without line ends must not fill the heap. */
+    /** Limits the read, so that a corrupt file without line breaks cannot fill the heap. */
     private static final int SPAN_BYTES_MAX = 8 << 20;
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
@@ -35,8 +41,9 @@ final class AuditTail {
     private AuditTail() {}
 
     /**
-     * @param files the newest first
-     * @return the oldest first
+     * Returns up to {@code eventsMax} of the most recent events, oldest first.
+     *
+     * @param files the audit files, newest first
      */
     static List<Event> read(List<Path> files, int eventsMax) {
         List<String> lines = new ArrayList<>();
@@ -56,7 +63,7 @@ final class AuditTail {
                 file.readFully(end);
                 List<String> lines =
                         new String(end, StandardCharsets.UTF_8).lines().toList();
-                // The first line of a span may be the rest of one, so one more is needed.
+                // The first line read may be incomplete, so one extra line is needed.
                 if (lines.size() > count || end.length < span || span >= SPAN_BYTES_MAX) {
                     return lines.subList(Math.max(0, lines.size() - count), lines.size());
                 }
@@ -86,7 +93,7 @@ final class AuditTail {
         }
     }
 
-    /** The reader of an audit has to see that something is missing. */
+    /** Creates a placeholder event that shows the reader of the audit log where events are missing. */
     private static Event gap(Instant time, String why) {
         return new Event(time, "", "", "audit", "", Outcome.FAILED, why);
     }

@@ -1,2 +1,2 @@
-/** The file in which a node keeps who has changed something, and who was refused. */
+/** The audit log, in which a node records who made a change and who was denied access. */
 package io.mq.ejb.audit;

@@ -8,11 +8,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores the access control entries, such as users and roles. */
 final class AccessTable extends CheckpointTable<Key, AccessEntry> {
 
     private static final int SINCE = 7;
 
-    /** What the column of the fields holds before {@link Schema#WIDE_COLUMNS}. */
+    /** The capacity of the {@code fields} column in schemas older than {@link Schema#WIDE_COLUMNS}. */
     private static final int NARROW_BYTES_MAX = 32_000;
 
     AccessTable() {

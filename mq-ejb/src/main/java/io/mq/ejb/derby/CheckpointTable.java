@@ -18,10 +18,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A table of the database that keeps one of the state's. A subclass says what is in which column. */
+/** A Derby table that stores one {@link StateTable}. Subclasses map keys and values to columns. */
 abstract class CheckpointTable<K, V> {
 
-    /** Rows sent at a time: beyond this a larger batch is no faster and only takes memory. */
+    /** The number of rows per JDBC batch. Larger batches use more memory and are no faster. */
     private static final int BATCH_ROWS = 1000;
 
     private final StateTable<K, V> table;
@@ -32,16 +32,16 @@ abstract class CheckpointTable<K, V> {
     private final String delete;
     private final String clear;
 
-    /** A table of the oldest schema. */
+    /** Creates a table that exists in every schema version. */
     CheckpointTable(StateTable<K, V> table, String name, List<String> values, List<String> keys) {
         this(table, Schema.OLDEST, name, values, keys);
     }
 
     /**
-     * @param since the first schema that has the table
-     * @param name of the table in the database
-     * @param values the columns of a row's value
-     * @param keys the columns of its key
+     * @param since the first schema version that has the table
+     * @param name the SQL table name
+     * @param values the names of the value columns
+     * @param keys the names of the key columns
      */
     CheckpointTable(StateTable<K, V> table, int since, String name, List<String> values, List<String> keys) {
         this.table = table;
@@ -58,21 +58,24 @@ abstract class CheckpointTable<K, V> {
         clear = "DELETE FROM " + name;
     }
 
-    /** Sets the columns of a value, in their order. */
+    /** Binds the value columns, in their declared order. */
     abstract void putValue(Parameters parameters, V value) throws SQLException;
 
-    /** Sets the columns of a key, in their order. */
+    /** Binds the key columns, in their declared order. */
     abstract void putKey(Parameters parameters, K key) throws SQLException;
 
-    /** Reads a row: its value's columns, then its key's. */
+    /** Reads a row. The value columns come before the key columns. */
     abstract Map.Entry<K, V> read(Columns columns) throws SQLException;
 
-    /** The first schema that can hold a row. */
+    /** Returns the lowest schema version that can store the row. */
     int schemaFor(K key, V value) {
         return since;
     }
 
-    /** The first schema that can hold this table's part of a change; 0 if it has none. */
+    /**
+     * Returns the lowest schema version that can store the rows that the delta writes to this table, or 0 if there are
+     * none.
+     */
     final int schemaForRows(StateDelta delta) {
         return schemaForAll(delta.of(table).put());
     }
@@ -96,7 +99,7 @@ abstract class CheckpointTable<K, V> {
         return since;
     }
 
-    /** The image with the rows of this table. */
+    /** Reads all rows of this table and returns the image with those rows added. */
     final StateImage load(Connection connection, StateImage image) throws SQLException {
         Map<K, V> rows = new HashMap<>();
         scan(connection, rows::put);
@@ -131,7 +134,7 @@ abstract class CheckpointTable<K, V> {
         putKey(parameters, row.getKey());
     }
 
-    /** Updates the rows that are there and inserts the others. */
+    /** Updates existing rows and inserts the rest. */
     private void put(Connection connection, Collection<Map.Entry<K, V>> rows) throws SQLException {
         List<Map.Entry<K, V>> missing = new ArrayList<>();
         if (rows.isEmpty()) {
@@ -155,7 +158,7 @@ abstract class CheckpointTable<K, V> {
         void bind(Parameters parameters, T row) throws SQLException;
     }
 
-    /** Runs a statement for each row. */
+    /** Executes a statement once per row, in batches. */
     private static <T> void run(Connection connection, String sql, Collection<T> rows, Binder<T> binder)
             throws SQLException {
         if (rows.isEmpty()) {

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Reads a row's columns, one after the other. */
+/** Reads the columns of a result row in order. */
 final class Columns {
 
     private final ResultSet row;
@@ -36,12 +36,12 @@ final class Columns {
         return Instant.ofEpochMilli(nextLong());
     }
 
-    /** Two columns. */
+    /** Reads two columns: the topic id and the partition number. */
     PartitionId nextPartition() throws SQLException {
         return new PartitionId(nextInt(), nextInt());
     }
 
-    /** Empty for a setting that is unset. */
+    /** Reads a nullable column. Returns empty for SQL NULL, which represents an unset setting. */
     <T> Optional<T> nextNullable(Class<T> type) throws SQLException {
         return Optional.ofNullable(row.getObject(++last, type));
     }

@@ -28,12 +28,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
-/** Keeps the checkpoint in an embedded Derby database: one checkpoint, one transaction. */
+/** Stores the checkpoint in an embedded Derby database. Each checkpoint is saved in one transaction. */
 public final class DerbyCheckpointStore implements CheckpointStore {
 
     static final String DATABASE = "derby";
 
-    /** One for each table of the state. */
+    /** The Derby table for each {@link StateTable}. */
     private static final List<CheckpointTable<?, ?>> TABLES = List.of(
             new TopicTable(),
             new PartitionLogTable(),
@@ -53,7 +53,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     private final Path directory;
 
-    /** Null until it is first used. */
+    /** Opened lazily; null until the first use. */
     private DerbyDatabase database;
 
     private boolean isClosed;
@@ -62,14 +62,15 @@ public final class DerbyCheckpointStore implements CheckpointStore {
         this.directory = directory;
     }
 
-    /** Opens the store in a directory of its own. The first save creates it. */
+    /** Opens the store in a dedicated directory. The first save creates the database. */
     public static DerbyCheckpointStore open(Path directory) {
         requireComplete();
         return new DerbyCheckpointStore(directory);
     }
 
     /**
-     * Runs {@code mq inspect}, for a launcher that sees this class through a class loader of its own.
+     * Runs {@code mq inspect}. This is the entry point for the launcher, which loads this class through a separate
+     * class loader.
      *
      * @see Inspection#run
      */
@@ -107,7 +108,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // A database table has the types of the state's table.
+    @SuppressWarnings("unchecked") // A checkpoint table has the type parameters of its state table.
     public <K, V> void scan(StateTable<K, V> wanted, BiConsumer<K, V> visitor) throws IOException {
         if (!exists()) {
             return;
@@ -164,8 +165,8 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     }
 
     /**
-     * The tables that the database has. It gets a newer schema only when there is something for it to hold: until then, a
-     * version of mq that does not know it can open the database.
+     * Upgrades the schema as far as the new rows require, and returns the tables of that schema. Upgrading only on
+     * demand lets an older mq version open the database for as long as possible.
      */
     private static List<CheckpointTable<?, ?>> tables(
             Connection connection, ToIntFunction<CheckpointTable<?, ?>> needed) throws SQLException, IOException {

@@ -18,18 +18,18 @@ import java.util.stream.Stream;
 import org.apache.derby.jdbc.EmbeddedDataSource;
 
 /**
- * An embedded Derby database in a directory: created as a whole or not at all, with a schema that all versions know.
+ * An embedded Derby database in a directory. It is created atomically, with the oldest supported schema.
  *
- * <p>Derby takes one process per database; the data directory's lock sees to that.
+ * <p>Derby allows only one process per database. The lock on the data directory guarantees this.
  */
 final class DerbyDatabase implements Closeable {
 
     private static final Logger LOG = System.getLogger(DerbyDatabase.class.getName());
 
-    /** Where a database is made before it gets its name. */
+    /** The suffix of the temporary directory in which a new database is created. */
     private static final String UNFINISHED_SUFFIX = ".new";
 
-    /** SQL states of the exceptions with which a database says that it has been shut down, or was never started. */
+    /** The SQL states with which Derby reports that a database has been shut down or was never started. */
     private static final Set<String> DATABASE_IS_DOWN = Set.of("08006", "XJ004");
 
     private final EmbeddedDataSource source;
@@ -38,7 +38,7 @@ final class DerbyDatabase implements Closeable {
         this.source = source;
     }
 
-    /** Opens the database in {@code directory}, creating it where it is missing. */
+    /** Opens the database in {@code directory}, creating it if necessary. */
     static DerbyDatabase open(Path directory) throws IOException, SQLException {
         Files.createDirectories(directory.getParent());
         DerbySystem.configure(directory.getParent());
@@ -50,15 +50,15 @@ final class DerbyDatabase implements Closeable {
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
             return database;
         } catch (SQLException | IOException | RuntimeException e) {
-            // Derby would keep the database open, and locked, for as long as this virtual machine lives.
+            // Otherwise Derby would keep the database open and locked until the JVM exits.
             database.close();
             throw e;
         }
     }
 
     /**
-     * A crash while Derby creates a database leaves a directory that it can neither open nor create anew. So it is
-     * created under another name, put on disk, and renamed.
+     * Creates the database under a temporary name, fsyncs it and renames it. A crash during creation in place would
+     * leave a directory that Derby can neither open nor recreate.
      */
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);
@@ -106,13 +106,15 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
-    /** Work on a connection that leaves commit and rollback to its caller. */
+    /** The body of a transaction. It must not commit or roll back the connection. */
     @FunctionalInterface
     interface Transaction<T> {
         T run(Connection connection) throws SQLException, IOException;
     }
 
-    /** Runs work in one transaction: all of it is durable when this returns, nothing of it when this throws. */
+    /**
+     * Runs the work in one transaction. The changes are durable if this method returns, and rolled back if it throws.
+     */
     <T> T transact(Transaction<T> work) throws SQLException, IOException {
         try (Connection connection = source.getConnection()) {
             connection.setAutoCommit(false);
@@ -127,7 +129,10 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
-    /** Derby closes the connection when it finds damage, and "No current connection" must not hide that cause. */
+    /**
+     * Rolls back without hiding the original failure. Derby closes the connection when it detects corruption, so the
+     * rollback can fail too.
+     */
     private static void rollBack(Connection connection, Exception cause) {
         try {
             connection.rollback();

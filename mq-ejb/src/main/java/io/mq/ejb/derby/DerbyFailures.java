@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Tells a damaged database from one that cannot be used at the moment, and finds the cause in Derby's exceptions. */
+/**
+ * Translates Derby's exceptions. Extracts the root cause, and distinguishes a corrupt database from a temporarily
+ * unusable database.
+ */
 final class DerbyFailures {
 
-    /** The SQL states of Derby's storage layer: pages, containers, indexes and the transaction log. */
+    /** The prefix of the SQL states from Derby's storage layer: pages, containers, indexes and the transaction log. */
     private static final String STORAGE_STATES = "XS";
 
     private static final String BOOTED_ELSEWHERE = "XSDB6";
@@ -20,12 +23,15 @@ final class DerbyFailures {
     private static final List<String> SYSTEM_ERRORS = List.of(
             "No space left", "quota exceeded", "Permission denied", "Read-only file system", "Too many open files");
 
-    /** Derby may append a dump of a whole page, and with it password hashes. */
+    /** Limits the quoted error message. Derby may append a page dump, which can contain password hashes. */
     private static final int MESSAGE_CHARS_MAX = 300;
 
     private DerbyFailures() {}
 
-    /** A sound database can always be opened and read, so only the system can be another cause. */
+    /**
+     * Translates a read failure. It counts as corruption unless the environment caused it, for example through missing
+     * permissions or memory.
+     */
     static IOException ofReading(Path directory, Exception failure) {
         return of(directory, "read", failure, true);
     }
@@ -37,7 +43,7 @@ final class DerbyFailures {
     }
 
     private static IOException of(Path directory, String action, Exception failure, boolean mayBeDamage) {
-        // Derby's outermost message often says no more than that the next exception has the details.
+        // Use the innermost exception. Derby's outer message often just refers to the next exception.
         Throwable root = chain(failure).reduce((outer, inner) -> inner).orElseThrow();
         String cause = firstLine(root instanceof SQLException ? root.getMessage() : root.toString());
         return mayBeDamage && chain(failure).noneMatch(DerbyFailures::isOfTheSystem)

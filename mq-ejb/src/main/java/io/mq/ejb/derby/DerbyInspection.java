@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Checks a checkpoint database. It works on a temporary copy, because Derby writes to every database that it opens. */
 final class DerbyInspection {
 
-    /** Compares each table, Derby's own included, with its indexes, and so reads all their pages. */
+    /** Checks every table, including Derby's system tables, against its indexes. This reads all of their pages. */
     private static final String CHECK_TABLES = """
             SELECT SYSCS_UTIL.SYSCS_CHECK_TABLE(s.schemaname, t.tablename)
             FROM sys.sysschemas s, sys.systables t
@@ -24,7 +24,7 @@ final class DerbyInspection {
 
     private DerbyInspection() {}
 
-    /** As {@link io.mq.core.broker.Inspection.CheckpointReader#read}. */
+    /** Implements {@link io.mq.core.broker.Inspection.CheckpointReader#read}. */
     static Optional<LogPosition> read(Path directory) throws IOException {
         Path database = directory.resolve(DerbyCheckpointStore.DATABASE);
         if (!Files.isDirectory(database)) {
@@ -42,7 +42,10 @@ final class DerbyInspection {
         }
     }
 
-    /** Copies only the content, because Derby writes to the copy even if the source is a write-protected backup. */
+    /**
+     * Copies the database without its file permissions. Derby must be able to write to the copy even if the source is a
+     * read-only backup.
+     */
     private static Path copy(Path database, Path target) throws IOException {
         Path source = database.toRealPath();
         for (Path path : DerbyDatabase.tree(source, Comparator.naturalOrder())) {
@@ -63,7 +66,7 @@ final class DerbyInspection {
         try (Statement statement = connection.createStatement();
                 ResultSet tables = statement.executeQuery(CHECK_TABLES)) {
             while (tables.next()) {
-                // Fetching a row checks its table, and throws if that is damaged.
+                // Fetching a row checks one table, and throws if that table is corrupt.
             }
         }
         return DerbyCheckpointStore.load(connection).applied();

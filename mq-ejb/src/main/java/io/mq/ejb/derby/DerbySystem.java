@@ -6,7 +6,10 @@ import java.util.Properties;
 /** Sets the system properties that Derby reads once, when the JVM's first database is opened. */
 final class DerbySystem {
 
-    /** Pages of 4 KiB. A checkpoint writes its pages once; they are not read again before the next start. */
+    /**
+     * The size of Derby's page cache, in 4 KiB pages. A small cache suffices, because checkpoint pages are not read
+     * again until the next start.
+     */
     private static final int PAGE_CACHE_PAGES = 200;
 
     private static final String LOG_METHOD = "derby.stream.error.method";
@@ -17,10 +20,12 @@ final class DerbySystem {
         System.setProperty(LOG_METHOD, "java.io.OutputStream.nullOutputStream");
     }
 
-    /** @param directory where Derby writes its log, which it would put into the working directory otherwise */
+    /**
+     * @param directory the directory for {@code derby.log}, which Derby would otherwise write to the working directory
+     */
     static void configure(Path directory) {
         Properties system = System.getProperties();
-        // A file would take precedence over the method by which an inspection discards the log.
+        // Do not set a log file after discardLog(), because the file setting would take precedence.
         if (!system.containsKey(LOG_METHOD)) {
             system.putIfAbsent(
                     "derby.stream.error.file", directory.resolve("derby.log").toString());

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each consumer group's latest assignment generation per partition. */
 final class GroupGenerationTable extends CheckpointTable<GroupOffset.Key, Long> {
 
     private static final int SINCE = 9;

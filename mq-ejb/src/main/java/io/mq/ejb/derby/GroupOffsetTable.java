@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each consumer group's committed offset per partition. */
 final class GroupOffsetTable extends CheckpointTable<GroupOffset.Key, GroupOffset> {
 
     GroupOffsetTable() {

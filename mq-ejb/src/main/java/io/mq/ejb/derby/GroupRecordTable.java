@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each consumer group's kind and creation time. */
 final class GroupRecordTable extends CheckpointTable<String, GroupRecord> {
 
     private static final int SINCE = 10;

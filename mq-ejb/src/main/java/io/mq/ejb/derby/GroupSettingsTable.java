@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each consumer group's serialized settings. */
 final class GroupSettingsTable extends CheckpointTable<String, GroupSettings> {
     private static final int SINCE = 11;
 

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores a shard's named numbers, such as its feature level. */
 final class NumberTable extends CheckpointTable<String, Long> {
 
     private static final int SINCE = 6;
@@ -14,7 +15,10 @@ final class NumberTable extends CheckpointTable<String, Long> {
         super(FeatureLevel.NUMBERS, SINCE, "shard_number", List.of("number_value"), List.of("name"));
     }
 
-    /** 0.3.0 does not check the feature level of a checkpoint, so only the schema keeps it from opening one that is too new. */
+    /**
+     * Requires the newer schema from the 0.4 feature level on. Version 0.3.0 does not check a checkpoint's feature
+     * level, so only the schema stops it from opening a checkpoint that is too new.
+     */
     @Override
     int schemaFor(String name, Long number) {
         return name.equals(FeatureLevel.LEVEL) && number >= Levels.RELEASE_0_4 ? Schema.WIDE_COLUMNS : SINCE;

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps pages of bytes. It has the name of the state's table. */
+/** Stores pages of state as byte arrays. The SQL table has the same name as the {@link StateTable}. */
 final class PageTable extends CheckpointTable<PageKey, ByteBuffer> {
     private static final int SINCE = 11;
 

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Instant;
 
-/** Sets a statement's parameters, one after the other. */
+/** Binds the parameters of a prepared statement in order. */
 final class Parameters {
 
     private final PreparedStatement statement;
@@ -40,22 +40,22 @@ final class Parameters {
         return add(time.toEpochMilli());
     }
 
-    /** Two columns. */
+    /** Binds two parameters: the topic id and the partition number. */
     Parameters add(PartitionId partition) throws SQLException {
         return add(partition.topicId()).add(partition.partition());
     }
 
-    /** @param value null for a setting that is unset */
+    /** @param value null if the setting is unset */
     Parameters addNullable(Long value) throws SQLException {
         return addNullable(value, Types.BIGINT);
     }
 
-    /** @param value null for a setting that is unset */
+    /** @param value null if the setting is unset */
     Parameters addNullable(Integer value) throws SQLException {
         return addNullable(value, Types.INTEGER);
     }
 
-    /** @param value null for a setting that is unset */
+    /** @param value null if the setting is unset */
     Parameters addNullable(Boolean value) throws SQLException {
         return addNullable(value, Types.BOOLEAN);
     }

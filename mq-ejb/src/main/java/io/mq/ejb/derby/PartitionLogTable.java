@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each partition's offset range and the size of its active segment. */
 final class PartitionLogTable extends CheckpointTable<PartitionId, LogState> {
 
     PartitionLogTable() {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each idempotent producer's next sequence number and recent batches per partition. */
 final class ProducerSequenceTable extends CheckpointTable<Key, ProducerSequences> {
 
     private static final int BATCH_BYTES = 16;

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores each idempotent producer's epoch and time of last use. */
 final class ProducerTable extends CheckpointTable<Long, ProducerState> {
 
     ProducerTable() {

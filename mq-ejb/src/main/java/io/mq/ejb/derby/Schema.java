@@ -11,18 +11,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * The tables, as numbered scripts that are never changed once released: a new version of mq adds one. A database knows
- * which it has seen.
+ * Applies schema migrations, which are numbered SQL scripts. A released script is never changed; a new mq version adds
+ * a script instead. The database records its current schema version.
  */
 final class Schema {
 
-    /** The newest script. */
+    /** The newest schema version. */
     static final int VERSION = 12;
 
-    /** Widens the columns of access entries and of topics' names. */
+    /** The schema version that widens the columns for access entries and topic names. */
     static final int WIDE_COLUMNS = 12;
 
-    /** What every database has at least. */
+    /** The minimum schema version of every database. */
     static final int OLDEST = 5;
 
     private static final String TABLE_MISSING = "42X05";
@@ -30,9 +30,9 @@ final class Schema {
     private Schema() {}
 
     /**
-     * Runs the scripts up to this one that the database lacks; answers the version that it has then.
+     * Runs the missing migrations up to version {@code newest}, and returns the resulting schema version.
      *
-     * @throws StartupException where a newer mq has given it a schema that is not known here
+     * @throws StartupException if the schema is newer than this version of mq supports
      */
     static int upgrade(Connection connection, int newest) throws SQLException, IOException {
         int present = version(connection);
@@ -58,7 +58,7 @@ final class Schema {
         return newest;
     }
 
-    /** 0 for a database without tables. */
+    /** Returns the database's schema version, or 0 if it has no tables yet. */
     static int version(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT version FROM schema_version")) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Keeps something of topics in one column of bytes. It has the name of the state's table. */
+/** Stores one serialized value per topic. The SQL table has the same name as the {@link StateTable}. */
 final class TopicBytesTable<V> extends CheckpointTable<Integer, V> {
     private final Function<V, byte[]> writer;
     private final Function<byte[], V> reader;

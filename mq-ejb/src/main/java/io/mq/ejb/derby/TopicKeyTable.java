@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+/** Stores the topics' encryption keys, each wrapped by a master key. */
 final class TopicKeyTable extends CheckpointTable<Long, TopicKey> {
 
     private static final int SINCE = 8;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
+/** Stores the topic catalog. */
 final class TopicTable extends CheckpointTable<Integer, Topic> {
 
     TopicTable() {

@@ -1,2 +1,2 @@
-/** The checkpoint in an embedded Apache Derby database, off the hot path. */
+/** Stores checkpoints in an embedded Apache Derby database, off the hot path. */
 package io.mq.ejb.derby;

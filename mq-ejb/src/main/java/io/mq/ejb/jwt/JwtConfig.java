@@ -8,13 +8,17 @@ import io.mq.core.error.StartupFailure;
 import java.net.URI;
 import java.util.Optional;
 
-/** Whose tokens are taken, and what is in them. */
+/**
+ * The JWT settings: the location of the signing keys, the required issuer and audience, and the claims that hold the
+ * user and the roles.
+ */
 record JwtConfig(URI keys, String issuer, String audience, String userClaim, String rolesClaim) {
 
     /**
-     * Empty where nobody signs in by JWT.
+     * Reads the JWT settings. Returns empty if JWT authentication is not configured.
      *
-     * @throws StartupException where a token of somebody else could be taken
+     * @throws StartupException if the issuer or audience is missing, since tokens for other services would then be
+     *     accepted
      */
     static Optional<JwtConfig> from(Configuration configuration) {
         return configuration

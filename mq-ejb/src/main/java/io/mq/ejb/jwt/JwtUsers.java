@@ -25,16 +25,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Users of a single sign-on, as its tokens (RFC 7519) tell of them: who they are, which roles they have, and until when.
+ * Authenticates users by JWTs (RFC 7519) from an identity provider. A token supplies the user's name, roles and expiry
+ * time.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class JwtUsers implements OtherUsers, Closeable {
 
-    /** How far the clocks of the single sign-on and of this node may be apart. */
+    /** The tolerated clock skew between the identity provider and this node. */
     private static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(30);
 
-    /** For one whole response of the provider. Short, because calls with an unknown key wait for it. */
+    /**
+     * The timeout for loading the provider's key set. It is short, because calls with an unknown key wait for the load.
+     */
     private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration KEYS_RELOAD_INTERVAL = Duration.ofSeconds(2);
@@ -44,7 +47,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
     private final OtherUsers passwords;
     private final InstantSource clock;
 
-    /** @param keys closed with this */
+    /** @param keys closed when this object is closed */
     JwtUsers(JwtConfig config, ProviderKeys keys, OtherUsers passwords, InstantSource clock) {
         this.config = config;
         this.keys = keys;
@@ -53,9 +56,9 @@ public final class JwtUsers implements OtherUsers, Closeable {
     }
 
     /**
-     * Empty where no single sign-on is configured.
+     * Creates the authenticator, or returns empty if JWT authentication is not configured.
      *
-     * @param passwords who knows users that come with a password
+     * @param passwords authenticates users who present a password
      */
     public static Optional<JwtUsers> from(Configuration configuration, OtherUsers passwords) {
         return JwtConfig.from(configuration)
@@ -66,7 +69,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
                         InstantSource.system()));
     }
 
-    /** What keeps users out, for people; empty while all is well. */
+    /** Returns descriptions of the problems that may prevent authentication, or an empty list. */
     public List<String> problems() {
         return keys.problems();
     }
@@ -94,12 +97,12 @@ public final class JwtUsers implements OtherUsers, Closeable {
         }
     }
 
-    /** Refuses a token without a signature ("alg": "none"). */
+    /** Parses a token, and rejects it if it is unsigned ({@code "alg": "none"}). */
     private static SignedJWT parse(String token) {
         try {
             return SignedJWT.parse(token);
         } catch (ParseException | RuntimeException e) {
-            // Nimbus throws a NullPointerException for a header that is JSON's null.
+            // Nimbus throws a NullPointerException if the header is the JSON value null.
             throw malformed();
         }
     }
@@ -155,7 +158,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
         }
     }
 
-    /** Names that no role can have count for nothing. */
+    /** Returns the roles in the token, ignoring names that are not valid role names in mq. */
     private Set<String> roles(JWTClaimsSet claims) {
         Object found = claim(claims.getClaims(), config.rolesClaim());
         Stream<?> names = found instanceof Collection<?> list
@@ -166,7 +169,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
             try {
                 roles.add(Subject.requireValidName("role", name));
             } catch (BrokerException e) {
-                // Others' roles may be called anything.
+                // The token may include roles for other applications, with arbitrary names.
                 return;
             }
         });
@@ -174,8 +177,9 @@ public final class JwtUsers implements OtherUsers, Closeable {
     }
 
     /**
-     * Finds a claim; null if there is none. A dot either belongs to a name, as in {@code https://example.com/roles}, or leads
-     * into a nested object, as in {@code realm_access.roles}. The longest name is tried first.
+     * Looks up a claim, and returns null if it is absent. A dot is either part of a name, as in
+     * {@code https://example.com/roles}, or selects a nested object, as in {@code realm_access.roles}. The longest name
+     * is tried first.
      */
     private static Object claim(Map<?, ?> claims, String path) {
         Object found = claims.get(path);
@@ -191,7 +195,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
         return refused("is neither one of mq's own nor a signed JWT");
     }
 
-    /** Without a word of what the token has. */
+    /** Creates an authentication error. The text must not reveal any of the token's content. */
     private static BrokerException refused(String text) {
         return BrokerException.of(Reason.UNAUTHENTICATED, "the token " + text);
     }

@@ -21,15 +21,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Loads a JWK set from a file or over HTTP, with a deadline for the whole response. Nimbus' own retriever limits only each read,
- * so a response that trickles in would block it for as long as the provider likes.
+ * Loads a JWK set from a file or over HTTP, with a deadline for the whole response. The Nimbus retriever limits only
+ * each read, so a slowly arriving response could block it indefinitely.
  */
 final class KeySetRetriever implements ResourceRetriever {
 
-    /** A hundred times the usual size. */
+    /** The size limit of a key set, about a hundred times the usual size. */
     private static final int BYTES_MAX = 1 << 20;
 
-    /** Cancelling closes an HTTP/1.1 connection. A dead HTTP/2 connection would be used again for every later request. */
+    /**
+     * Uses HTTP/1.1, where cancelling a request closes the connection. A dead HTTP/2 connection would be reused for
+     * every later request.
+     */
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

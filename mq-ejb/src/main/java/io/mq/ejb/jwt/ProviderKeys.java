@@ -24,21 +24,24 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The current signing keys of an identity provider. Nimbus' JWK source loads, caches and rate-limits them. It blocks, and
- * sign-in runs on event loops, so it is called only from a thread of its own. If loading fails, the last keys stay in use.
+ * Holds an identity provider's current signing keys. A Nimbus JWK source loads and caches the keys, and rate-limits the
+ * loads. The source blocks, and authentication runs on event loops, so a dedicated thread calls the source. If a load
+ * fails, the previous keys stay in use.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class ProviderKeys implements Closeable {
 
     private static final Logger LOG = System.getLogger(ProviderKeys.class.getName());
 
-    /** A key that the provider withdraws is refused after about this time. */
+    /** How long keys are cached. A key that the provider withdraws is rejected after about this time. */
     private static final Duration CACHE_TIME = Duration.ofSeconds(50);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-    /** Calls that wait for a reload, each with its token. More are told to retry. */
+    /**
+     * Limits the calls waiting for a reload, since each holds its token in memory. Further calls get a retriable error.
+     */
     private static final int WAITING_MAX = 256;
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
@@ -52,12 +55,15 @@ final class ProviderKeys implements Closeable {
         return created;
     });
 
-    /** Guarded by {@code this}. Invariant: unless it is empty, a reload is scheduled or running. */
+    /**
+     * The callers waiting for a reload. Guarded by {@code this}. Invariant: if non-empty, a reload is scheduled or
+     * running.
+     */
     private final List<CompletableFuture<SigningKeys>> waiting = new ArrayList<>();
 
     private volatile SigningKeys keys = SigningKeys.NONE;
 
-    /** Empty while the last load has succeeded. */
+    /** Describes the failure of the last load. Empty if that load succeeded. */
     private volatile List<String> problems = List.of();
 
     private ProviderKeys(URI uri, Duration timeout, Duration reloadInterval) throws MalformedURLException {
@@ -73,8 +79,8 @@ final class ProviderKeys implements Closeable {
     }
 
     /**
-     * @param timeout for one response of the provider
-     * @param reloadInterval tokens with unknown keys cause at most two loads in this time
+     * @param timeout the timeout for one response from the provider
+     * @param reloadInterval the interval within which tokens with unknown keys cause at most two loads
      */
     static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
         try {
@@ -95,7 +101,7 @@ final class ProviderKeys implements Closeable {
         return problems;
     }
 
-    /** Loads the keys again; concurrent callers share one load. Fails with {@link Reason#BROKER_BUSY} if the load fails. */
+    /** Reloads the keys. Concurrent callers share one load. Fails with {@link Reason#BROKER_BUSY} if the load fails. */
     synchronized CompletableFuture<SigningKeys> reload() {
         if (waiting.size() >= WAITING_MAX) {
             throw busy("%d calls already wait for the single sign-on's keys".formatted(WAITING_MAX));
@@ -121,7 +127,8 @@ final class ProviderKeys implements Closeable {
             load(JWKSetCacheRefreshEvaluator.forceRefresh());
             takeWaiting().forEach(caller -> caller.complete(keys));
         } catch (RateLimitReachedException e) {
-            // Refusing now could refuse a valid token, only because others have sent invalid ones.
+            // Retry later instead of failing. Otherwise invalid tokens could use up the rate limit and get a valid
+            // token rejected.
             var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (KeySourceException | RuntimeException e) {
             BrokerException refusal =
@@ -140,7 +147,7 @@ final class ProviderKeys implements Closeable {
         return taken;
     }
 
-    /** @param failure null after a successful load */
+    /** @param failure null if the load succeeded */
     private void report(Exception failure) {
         if (failure == null) {
             problems = List.of();

@@ -16,17 +16,17 @@ import com.nimbusds.jwt.SignedJWT;
 import java.util.List;
 
 /**
- * The public keys of a single sign-on. Each is good for the algorithms of its own kind alone, whatever a token says: a public
- * key is never taken for a secret that both sides share, and no token goes without a signature.
+ * An identity provider's public keys. Each key is used only with algorithms of its own type, regardless of the token's
+ * header. A public key is therefore never used as an HMAC secret, and unsigned tokens are never accepted.
  */
 record SigningKeys(List<JWK> keys) {
 
-    /** Smaller ones have been broken, or soon will be. */
+    /** The minimum RSA key size. Shorter keys are not considered secure. */
     private static final int RSA_BITS_MIN = 2048;
 
     static final SigningKeys NONE = new SigningKeys(List.of());
 
-    /** Leaves out keys that are not for signatures, or too weak. */
+    /** Selects the keys that are meant for signatures and are strong enough. */
     static SigningKeys of(JWKSet set) {
         return new SigningKeys(set.getKeys().stream()
                 .filter(key -> key.getKeyUse() == null || key.getKeyUse().equals(KeyUse.SIGNATURE))
@@ -34,7 +34,7 @@ record SigningKeys(List<JWK> keys) {
                 .toList());
     }
 
-    /** The key that the header names, or all keys for its algorithm if it names none. */
+    /** Returns the keys that fit the header's algorithm and, if the header has one, its key id. */
     List<JWK> candidates(JWSHeader header) {
         return keys.stream()
                 .filter(key -> isGoodFor(key, header.getAlgorithm()))

@@ -1,2 +1,2 @@
-/** Users of a single sign-on, who come with its tokens (JWT). */
+/** Single sign-on: authenticates users by JWTs from an identity provider. */
 package io.mq.ejb.jwt;

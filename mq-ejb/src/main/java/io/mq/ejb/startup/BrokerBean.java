@@ -62,8 +62,8 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
- * Builds, hands out and closes the broker. What is injected elsewhere is the broker itself and no proxy: neither the
- * container's locks nor its transactions lie on a message's way.
+ * Creates the broker, provides it for injection, and closes it. Other beans receive the broker itself rather than a
+ * proxy, so messages never pass through container locks or transactions.
  */
 @Singleton
 @Startup
@@ -73,7 +73,7 @@ public class BrokerBean {
 
     private static final Logger LOG = System.getLogger(BrokerBean.class.getName());
 
-    /** For the application's identity stores, if it has any. */
+    /** Used to look up the application's identity stores, if it has any. */
     @Inject
     @Any
     private Instance<Object> beans;
@@ -86,10 +86,10 @@ public class BrokerBean {
     private Sessions sessions;
     private Optional<JwtUsers> singleSignOn = Optional.empty();
 
-    /** Null where none is kept. */
+    /** Null if auditing is disabled. */
     private AuditFile audit;
 
-    /** Null in a node without a cluster. */
+    /** Null unless this node is part of a cluster. */
     private ClusterNode node;
 
     @PostConstruct
@@ -134,7 +134,10 @@ public class BrokerBean {
         }
     }
 
-    /** Nodes tell each other whose calls they pass on, and believe that of nobody else. */
+    /**
+     * Requires node certificates in a cluster with authentication. A forwarded call names its user, and that claim is
+     * trusted only from an authenticated node.
+     */
     private void requireNodesThatKnowEachOther(Optional<ClusterConfig> cluster) {
         boolean isSigningIn = configuration.get(AccessSettings.SIGN_IN) != SignIn.OFF;
         if (isSigningIn && cluster.isPresent() && tls.forNodes().isEmpty()) {
@@ -152,10 +155,13 @@ public class BrokerBean {
         }
     }
 
-    /** Passwords are checked on a thread of mq, where the stores find neither JNDI nor CDI without this thread's context. */
-    @SuppressWarnings("BanJNDI") // A constant name; injection would start the service on nodes without stores too.
+    /**
+     * Returns the users of the container's identity stores. Passwords are checked on an mq thread, so the stores are
+     * called through a contextual proxy that provides JNDI and CDI.
+     */
+    @SuppressWarnings("BanJNDI") // The name is constant. Injection would start the service even without stores.
     private OtherUsers containerUsers() {
-        // The container offers a handler even if the application has no store.
+        // Check for a store, because the container provides a handler even if the application has no store.
         if (beans.select(IdentityStore.class).isUnsatisfied()) {
             return OtherUsers.NONE;
         }
@@ -245,7 +251,10 @@ public class BrokerBean {
                 .forEach(BrokerBean::close);
     }
 
-    /** A failure must not keep the other parts open. Acknowledged data is safe whatever fails here. */
+    /**
+     * Closes one component and logs any failure, so that the others are still closed. Acknowledged data is safe even if
+     * closing fails.
+     */
     private static void close(AutoCloseable part) {
         try {
             part.close();

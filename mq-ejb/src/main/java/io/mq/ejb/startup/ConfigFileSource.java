@@ -6,12 +6,12 @@ import java.util.Set;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * The file that {@code mq.config} names, for the application server, which may find keys of its own in it. Weaker than
- * system properties and the environment.
+ * Exposes the {@code mq.config} file as a MicroProfile Config source, so that it can also hold application server
+ * settings. System properties and environment variables take precedence.
  */
 public final class ConfigFileSource implements ConfigSource {
 
-    /** Below the environment (300), above what an application brings along (100). */
+    /** The source's priority: below environment variables (300) and above the application's bundled settings (100). */
     private static final int ORDINAL = 200;
 
     private final Map<String, String> values = ProcessSource.file();

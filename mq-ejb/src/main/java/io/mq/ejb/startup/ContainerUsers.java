@@ -12,10 +12,13 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Users of the Jakarta EE identity stores in the application; their groups are roles here. */
+/** Authenticates users against the application's Jakarta EE identity stores. A user's groups become mq roles. */
 final class ContainerUsers implements OtherUsers {
 
-    /** A store does not tell when somebody is gone: an open call of theirs ends by then at the latest. */
+    /**
+     * How long an authentication stays valid. A store does not report deleted users, so this bounds how long their open
+     * calls continue.
+     */
     private static final Duration LIFETIME = Duration.ofDays(1);
 
     private final IdentityStoreHandler stores;

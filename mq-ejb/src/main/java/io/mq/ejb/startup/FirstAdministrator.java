@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An administrator whom {@code mq secure} has left in the data directory, or in a file that a setting names. Made by a command
- * like all others, once, and for all nodes.
+ * Creates the initial administrator from a file that {@code mq secure} wrote to the data directory, or that a setting
+ * names. The user is created once for the whole cluster, through an ordinary journal command.
  */
 final class FirstAdministrator {
 
@@ -50,10 +50,10 @@ final class FirstAdministrator {
     }
 
     /**
-     * Has the broker keep the administrator, as soon as it can.
+     * Creates the administrator asynchronously, retrying until the broker accepts the command.
      *
-     * @param given a file that stays, and counts only while there is no user
-     * @throws StartupException where the file cannot be read
+     * @param given the configured file, which is never deleted and applies only while no user exists
+     * @throws StartupException if the file cannot be read
      */
     static void admit(Broker broker, Optional<Path> given) {
         Path file = broker.status().dataDirectory().resolve(FILE);
@@ -90,7 +90,10 @@ final class FirstAdministrator {
         return value;
     }
 
-    /** This node may be behind, so the state looks at the origin again. */
+    /**
+     * Creates the user unless this file was already applied, and then deletes the file. This node's state may be stale,
+     * so the state machine checks the user's origin again.
+     */
     private void admit() {
         boolean isDone = broker.accessEntries()
                 .policy()
@@ -102,7 +105,10 @@ final class FirstAdministrator {
                 .exceptionally(failure -> tryAgain(failure, this::admit));
     }
 
-    /** A node that has lost its data knows no users until it has caught up, and must not bring back a deleted one. */
+    /**
+     * Creates the user only if no users exist. Catches up first, because a node that has lost its data sees no users
+     * and could restore a deleted administrator.
+     */
     private void admitIfFirst() {
         var unused = broker.caughtUp()
                 .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
@@ -116,7 +122,7 @@ final class FirstAdministrator {
                 .exceptionally(failure -> tryAgain(failure, this::admitIfFirst));
     }
 
-    /** Users come with a feature level that data of an older version does not have yet. */
+    /** Stores the user. First raises the feature level if the data is from a version without users. */
     private CompletableFuture<Boolean> put(Expected expected) {
         CompletableFuture<?> ready = broker.status().featureLevel() < Levels.SECURITY
                 ? broker.cluster().upgrade()

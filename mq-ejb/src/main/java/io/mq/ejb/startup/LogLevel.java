@@ -3,10 +3,10 @@ package io.mq.ejb.startup;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Decides which of mq's log messages are shown. */
+/** Sets the level of mq's loggers. */
 final class LogLevel {
 
-    /** Held here, since the log manager forgets a logger, and its level, when nobody else knows it. */
+    /** A strong reference. The log manager holds loggers weakly, so the level would otherwise be lost at a GC. */
     private static final Logger MQ = Logger.getLogger("io.mq");
 
     private LogLevel() {}

@@ -1,2 +1,2 @@
-/** Builds the broker when the application starts, hands it to whoever asks for it, and closes it at the end. */
+/** Creates the broker when the application starts, provides it for injection, and closes it at shutdown. */
 package io.mq.ejb.startup;

@@ -20,12 +20,15 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Measures what the broker does as it does it. What can be asked for later is {@link StatusCollector}'s. */
+/**
+ * Records Prometheus metrics for broker events as they happen. {@link StatusCollector} provides the metrics that are
+ * read at scrape time.
+ */
 public final class BrokerMetrics implements BrokerListener {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** From what a fast disk takes to what a sick one takes. */
+    /** Histogram buckets for fsync latency, ranging from a fast disk to a failing disk. */
     private static final double[] FORCE_SECONDS = {
         0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5
     };
@@ -79,12 +82,15 @@ public final class BrokerMetrics implements BrokerListener {
         return Counter.builder().name(name).help(help).register(registry);
     }
 
-    /** Adds what the broker can tell of itself. */
+    /** Registers the metrics that are read from the broker's status at scrape time. */
     public void addStatusOf(Broker broker) {
         registry.register(new StatusCollector(broker));
     }
 
-    /** Adds when the certificates expire and are due for renewal. The cluster reports its certificate's expiry itself. */
+    /**
+     * Registers the certificates' expiry and renewal times. {@link ClusterSnapshots} reports the expiry of the cluster
+     * certificate.
+     */
     public void addCertificatesOf(NodeTls tls) {
         tls.forClients().ifPresent(shown -> {
             timestamp(
@@ -111,7 +117,7 @@ public final class BrokerMetrics implements BrokerListener {
                 .register(registry);
     }
 
-    /** Adds how signing in goes. */
+    /** Registers the authentication, authorization and per-user traffic metrics. */
     public void addSignInsOf(Sessions sessions) {
         SignInFigures figures = sessions.figures();
         counter("mq_anonymous_calls", "Calls without credentials where those are optional.", figures::anonymousCalls);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** A node's part in its cluster, as metrics. */
+/** Converts a node's cluster statistics to Prometheus metrics. */
 final class ClusterSnapshots {
 
     private ClusterSnapshots() {}

@@ -16,33 +16,33 @@ import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
 import org.eclipse.microprofile.health.Startup;
 
-/** What {@code /health/live}, {@code /health/ready} and {@code /health/started} answer. */
+/** Implements {@code /health/live}, {@code /health/ready} and {@code /health/started}. */
 @ApplicationScoped
 public class HealthChecks {
 
     private static final String NAME = "mq-broker";
 
-    /** The container collects the checks before there is a broker to be injected, and asks them, too. */
+    /** Resolves the broker lazily, because the container discovers and calls the checks before the broker exists. */
     @Inject
     private Provider<Broker> provider;
 
     private volatile Broker broker;
 
-    /** Down where only a restart helps. */
+    /** Reports DOWN if the node can recover only through a restart. */
     @Produces
     @Liveness
     HealthCheck live() {
         return () -> answer(BrokerHealth::isLive);
     }
 
-    /** Down where messages are not taken or not delivered. */
+    /** Reports DOWN while the node cannot accept or deliver messages. */
     @Produces
     @Readiness
     HealthCheck ready() {
         return () -> answer(BrokerHealth::isReady);
     }
 
-    /** Up as soon as there is a broker: the application does not start without one. */
+    /** Reports UP as soon as the broker exists. The application cannot start without it. */
     @Produces
     @Startup
     HealthCheck started() {
@@ -72,7 +72,7 @@ public class HealthChecks {
                         .build();
     }
 
-    /** @throws EJBException before there is one */
+    /** @throws EJBException if the broker has not been created yet */
     private Broker broker() {
         if (broker == null) {
             broker = provider.get();

@@ -7,7 +7,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 
-/** The figures of queue groups as metrics. Each node has them all. */
+/** Converts queue group statistics to Prometheus metrics. Every node reports all queue groups. */
 final class QueueSnapshots {
     private final GaugeSnapshot.Builder messages =
             gauge("mq_queue_messages", "Messages of a queue group, by their state.");

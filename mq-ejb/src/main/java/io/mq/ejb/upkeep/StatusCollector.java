@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
- * Asks the broker, each time metrics are collected, what it can tell: nothing has to be registered when a topic or group
- * comes, and nothing is left when it goes.
+ * Reads metrics from the broker at each scrape. Metrics therefore need no registration or removal when a topic or group
+ * is created or deleted.
  */
 final class StatusCollector implements MultiCollector {
 
@@ -155,7 +155,7 @@ final class StatusCollector implements MultiCollector {
                 members.dataPoint(
                         point(Labels.of("group", name), group.members().size()));
             } catch (BrokerException goneMeanwhile) {
-                // The group has been deleted meanwhile.
+                // The group was deleted concurrently.
             }
         }
         all.add(lag.build());
@@ -164,7 +164,10 @@ final class StatusCollector implements MultiCollector {
         all.addAll(queues.build());
     }
 
-    /** The sampler reads the disk for it. Where that takes long, the other metrics go out without this one. */
+    /**
+     * Returns each group's lag in seconds. The sampler reads the disk for this metric, so its values are omitted if
+     * that takes too long.
+     */
     private GaugeSnapshot lagInTime() {
         GaugeSnapshot.Builder age = GaugeSnapshot.builder()
                 .name("mq_group_lag_seconds")

@@ -1,2 +1,2 @@
-/** Shows an operator how the broker is: health checks and metrics. */
+/** Health checks and metrics for operators. */
 package io.mq.ejb.upkeep;
