@@ -24,7 +24,7 @@ final class GuessWatch extends ChannelOutboundHandlerAdapter {
      */
     static final int GUESSES_MAX = 20;
 
-    /** How long a throttled connection stays open without being read. */
+    /** The delay before closing. Equals the longest wait between password attempts that is imposed on an address. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Channel socket;
