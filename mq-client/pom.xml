@@ -67,7 +67,6 @@
       <groupId>io.mq</groupId>
       <artifactId>mq-grpc</artifactId>
       <version>${project.version}</version>
-      <type>ejb</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -100,6 +99,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Many of these tests wait for a timeout. -->
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>

@@ -138,4 +138,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The fast tier makes no packages. -->
+    <profile>
+      <id>fast</id>
+      <properties>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <mdep.skip>true</mdep.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -68,4 +68,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The slow tier tests the existing EAR, and this plugin has no property that skips it. -->
+    <profile>
+      <id>slow</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-ear-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-generate-application-xml</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>default-ear</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

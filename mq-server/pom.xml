@@ -42,12 +42,19 @@
       <artifactId>payara-micro</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The EAR has to be built first. Depending only on its POM lets mvn test work without packaging it. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-ear</artifactId>
       <version>${project.version}</version>
-      <type>ear</type>
+      <type>pom</type>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- What mq-core hashes passwords with; it goes where that goes in the jar. -->

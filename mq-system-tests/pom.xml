@@ -84,7 +84,6 @@
       <groupId>io.mq</groupId>
       <artifactId>mq-ejb</artifactId>
       <version>${project.version}</version>
-      <type>ejb</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -272,6 +271,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
             <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>
@@ -280,24 +280,10 @@
         </configuration>
         <executions>
           <execution>
-            <id>in-pairs</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>shares-machine</groups>
-              <forkCount>2</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>alone</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-            <configuration>
-              <excludedGroups>shares-machine</excludedGroups>
-            </configuration>
           </execution>
         </executions>
       </plugin>

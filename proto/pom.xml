@@ -12,6 +12,10 @@
   <name>mq-proto</name>
   <description>The wire contract and the code that is generated from it.</description>
 
+  <properties>
+    <buf>${project.build.directory}/buf</buf>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -69,78 +73,72 @@
           <annotationProcessorPaths combine.self="override"/>
         </configuration>
       </plugin>
+      <!-- Sets os.detected.classifier. The protobuf plugin chooses its own executables by platform. -->
+      <plugin>
+        <groupId>kr.motd.maven</groupId>
+        <artifactId>os-maven-plugin</artifactId>
+        <version>1.7.1</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>detect</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>buf</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>build.buf</groupId>
+                  <artifactId>buf</artifactId>
+                  <version>${buf.version}</version>
+                  <type>exe</type>
+                  <classifier>${os.detected.classifier}</classifier>
+                  <destFileName>buf</destFileName>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>released-contract</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <chmod file="${buf}" perm="755"/>
+                <exec executable="${buf}" dir="${project.basedir}" failonerror="true">
+                  <arg value="breaking"/>
+                  <arg value="."/>
+                  <arg value="--config"/>
+                  <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
+                  <arg value="--against"/>
+                  <arg value="../mq-system-tests/released/0.3.0/proto.binpb"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- On other platforms, the check is left to the build server. -->
-    <profile>
-      <id>released-contract</id>
-      <activation>
-        <os>
-          <name>linux</name>
-          <arch>amd64</arch>
-        </os>
-      </activation>
-      <properties>
-        <buf>${project.build.directory}/buf</buf>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>buf</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>build.buf</groupId>
-                      <artifactId>buf</artifactId>
-                      <version>${buf.version}</version>
-                      <type>exe</type>
-                      <classifier>linux-x86_64</classifier>
-                      <destFileName>buf</destFileName>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>released-contract</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <chmod file="${buf}" perm="755"/>
-                    <exec executable="${buf}" dir="${project.basedir}" failonerror="true">
-                      <arg value="breaking"/>
-                      <arg value="."/>
-                      <arg value="--config"/>
-                      <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
-                      <arg value="--against"/>
-                      <arg value="../mq-system-tests/released/0.3.0/proto.binpb"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -40,14 +40,6 @@
     </dependencySet>
     <dependencySet>
       <scope>provided</scope>
-      <outputDirectory>mq</outputDirectory>
-      <outputFileNameMapping>mq.ear</outputFileNameMapping>
-      <includes>
-        <include>io.mq:mq-ear</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <scope>provided</scope>
       <outputDirectory>mq/core</outputDirectory>
       <includes>
         <include>at.favre.lib:*</include>
@@ -60,6 +52,12 @@
       </unpackOptions>
     </dependencySet>
   </dependencySets>
+  <files>
+    <file>
+      <source>${project.basedir}/../mq-ear/target/mq.ear</source>
+      <outputDirectory>mq</outputDirectory>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <directory>${payara.directory}</directory>

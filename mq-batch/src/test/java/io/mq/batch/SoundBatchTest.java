@@ -63,19 +63,24 @@ class SoundBatchTest {
                 .hasMessageContaining("record 0 has 5 bytes, at most 4");
     }
 
+    private byte[] copyOfBytes() {
+        byte[] bytes = new byte[batch.sizeInBytes()];
+        copy().get(0, bytes);
+        return bytes;
+    }
+
     @Test
     void recordPastTheEndIsRefused() {
-        ByteBuffer bytes = copy();
-        bytes.put(RecordBatch.HEADER_BYTES + 1, (byte) 100);
-        assertRefused(
-                RecordBatch.around(bytes.array(), 2, Compression.NONE, batch.uncompressedSize()), "past their end");
+        byte[] bytes = copyOfBytes();
+        bytes[RecordBatch.HEADER_BYTES + 1] = 100;
+        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "past their end");
     }
 
     @Test
     void fieldThatIsNoRecordIsRefused() {
-        ByteBuffer bytes = copy();
-        bytes.put(RecordBatch.HEADER_BYTES, (byte) 0x12);
-        assertRefused(RecordBatch.around(bytes.array(), 2, Compression.NONE, batch.uncompressedSize()), "tag");
+        byte[] bytes = copyOfBytes();
+        bytes[RecordBatch.HEADER_BYTES] = 0x12;
+        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "tag");
     }
 
     private RecordBatch with(int count, Compression compression, int size) {

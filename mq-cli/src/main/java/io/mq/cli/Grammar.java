@@ -58,6 +58,7 @@ final class Grammar {
             "inspect", "Look for damage in a data directory.",
             "bench", "Measure a node, beside what it is compared with.",
             "chaos", "Break a node or a cluster under load, and look for lost messages.",
+            "test", "Run the fast tests, or with --slow the others.",
             "verify", "Build everything and run all tests.",
             "package", "Build the archive, the Debian package and the client's repository.");
 

@@ -12,6 +12,7 @@ import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ class BackupCommandTest extends WithRecordingNode {
 
     @Test
     void damagedMessagesAreNamedAndCanBeSkipped() throws IOException {
-        Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new DamagedStreams())
                 .build()
                 .start();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class AddressListTest {
     }
 
     @Test
+    @Tag("slow")
     void addressThatIsSilentIsPassedOverWithinTheDeadline() {
         try (SilentAddress silent = new SilentAddress();
                 MqClient client = client(silent, second.address())) {

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
-import io.grpc.Metadata.Key;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -30,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CallCredentialsTest {
 
-    private static final Key<String> AUTHORIZATION = Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final FakeBroker broker = FakeBroker.start(1);
     private final List<String> calls = new CopyOnWriteArrayList<>();

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whatever happens to streams, each message is handed out, in order, and a second time only where that is announced. */
 @Timeout(120)
+@Tag("slow")
 class ConsumerChaosTest {
 
     private static final int SEEDS = 8;

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -455,6 +456,7 @@ class ConsumerTest {
     }
 
     @Test
+    @Tag("slow")
     void callThatWasGivenUpAndComesLateDoesNotEndItsConsumer() {
         try (MqClient impatient = MqClient.forTarget(broker.address())
                 .deadline(Duration.ofSeconds(2))

@@ -97,6 +97,7 @@ class ExamplesTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
     void tlsAndSignIn() throws Exception {
         String password = "p4ss";
         SelfSignedCertificate certificate = SelfSignedCertificate.builder()

@@ -75,6 +75,9 @@ final class FakeConsumeStream implements StreamObserver<ConsumeRequest> {
                                     request.getRelease().getTopic(),
                                     request.getRelease().getPartition()));
                 case REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
+                default -> {
+                    // The fake ignores other requests.
+                }
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.mq.client;
 
 import io.grpc.Metadata;
-import io.grpc.Metadata.Key;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -15,7 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Notes who calls what, and lets in whoever signs in as the test wants it. */
 final class FakeGate implements ServerInterceptor {
 
-    private static final Key<String> AUTHORIZATION = Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Each call's method and header, such as {@code Consume Bearer abc}. */
     final List<String> calls = new CopyOnWriteArrayList<>();

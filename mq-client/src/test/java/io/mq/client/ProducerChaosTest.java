@@ -34,12 +34,12 @@ class ProducerChaosTest {
             Random fate = new Random(random.nextLong());
             int trouble = 2 + random.nextInt(20);
             broker.setFates(frame -> choose(fate, trouble));
-            broker.windowBytes = 2000 + random.nextInt(20_000);
+            broker.windowBytes = 2000L + random.nextInt(20_000);
             Producer producer = client.producer(ProducerConfig.builder(TOPIC)
                     .batchBytesMax(1024 + random.nextInt(2000))
                     .framesInFlightMax(1 + random.nextInt(8))
                     .bufferBytesMax(4096 + random.nextInt(100_000))
-                    .compression(Compression.values()[random.nextInt(3)])
+                    .compression(List.of(Compression.values()).get(random.nextInt(3)))
                     .build());
             List<CompletableFuture<Published>> futures = new ArrayList<>();
             for (int i = 0; i < MESSAGES; i++) {

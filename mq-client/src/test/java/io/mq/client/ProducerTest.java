@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class ProducerTest {
 
     /** Without a connection, a call ends before its start returns. */
     @Test
+    @Tag("slow")
     void serverThatIsAwayForManyAttemptsIsFoundAgain() throws Exception {
         Producer producer = client.producer(TOPIC);
         producer.send(Message.of("a").toPartition(0)).get();

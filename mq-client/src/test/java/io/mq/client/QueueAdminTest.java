@@ -24,6 +24,7 @@ class QueueAdminTest extends WithRealBroker {
                 .contains(2L));
     }
 
+    @SuppressWarnings("try") // The worker only has to run.
     private void bury(String... payloads) {
         publish(payloads);
         try (QueueWorker worker = work(config(), message -> {

@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +149,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
+    @Tag("slow")
     void renewsWhatRunsAndWhatWaits() {
         Duration lease = Duration.ofSeconds(3);
         publish("a", "b");
@@ -202,6 +204,8 @@ class QueueWorkerTest extends WithRealBroker {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    @SuppressWarnings("try") // The worker only has to run.
     void beginsNothingThatOthersHaveTakenWhileItWasCutOff(boolean finishesMeanwhile) throws IOException {
         publish("k:1", "k:2", "c");
         AtomicReference<LeasedMessage> running = new AtomicReference<>();
@@ -250,6 +254,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
+    @Tag("slow")
     void listenerThatOutlastsTheCloseIsInterruptedAndLosesAnAttempt() throws InterruptedException {
         publish("a");
         CountDownLatch left = new CountDownLatch(1);

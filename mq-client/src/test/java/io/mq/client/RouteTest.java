@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -140,6 +141,7 @@ class RouteTest {
     }
 
     @Test
+    @Tag("slow")
     void serverThatFallsSilentIsLeft() {
         firstSays.leads("");
         secondSays.leads("");

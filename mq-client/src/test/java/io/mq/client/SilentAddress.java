@@ -22,7 +22,7 @@ final class SilentAddress implements AutoCloseable {
         try {
             listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
             while (isTaken()) {
-                continue;
+                // Each attempt fills the backlog further.
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

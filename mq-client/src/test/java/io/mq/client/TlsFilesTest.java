@@ -15,12 +15,15 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS from PEM files, to servers that want a certificate of the client, too. Each vouches for itself. */
 @Timeout(60)
+@Tag("slow")
+@SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
 class TlsFilesTest {
 
     private static SelfSignedCertificate server;

@@ -18,11 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Over TLS, to a server that calls itself localhost. */
 @Timeout(60)
+@Tag("slow")
+@SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
 class TlsTest {
 
     private static SelfSignedCertificate certificate;

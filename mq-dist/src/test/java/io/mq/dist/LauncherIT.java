@@ -77,7 +77,7 @@ class LauncherIT {
 
     @Test
     void helpAndCompletionBuildNothing() throws IOException {
-        assertThat(shell.run("./mq")).contains("verify", "package");
+        assertThat(shell.run("./mq")).contains("test", "verify", "package");
         assertThat(shell.run("./mq __complete to")).isEmpty();
         assertThat(home.resolve("target")).doesNotExist();
     }
@@ -95,15 +95,73 @@ class LauncherIT {
         assertThat(shell.attempt("./mq server").errors()).isEmpty();
     }
 
-    @Test
-    void verifyInstallsTheBrowserWhereItIsMissing() throws IOException {
+    /** Maven notes its calls and passes three tests in each, unless its arguments contain {@code $FAIL}. */
+    private void prepareTestRun() throws IOException {
         shell.define("id", "echo 0");
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
-        String tools = "dirname readlink sed env mkdir touch curl openssl";
-        shell.run("for tool in " + tools + "; do ln -s \"$(command -v $tool)\" bin; done");
+        shell.define("mvn", """
+                [ "$1" != -v ] || { echo Apache Maven 3.9.0; exit; }
+                echo "$@" >>"$HOME/maven"
+                case $* in *"${FAIL:-never}"*) echo '[ERROR] FooTest.claim'; exit 1 ;; esac
+                echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1.0 s -- in FooTest'
+                echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0'
+                """);
+        shell.define("lint", "[ \"${FAIL:-}\" != lint ] || { echo SC2086; exit 1; }");
+        shell.run("""
+                mkdir -p .ci/lint
+                mv bin/lint .ci/lint/run
+                for tool in dirname readlink sed env mkdir touch rm date tee awk grep find tail curl openssl; do
+                    ln -s "$(command -v $tool)" bin
+                done
+                """);
+    }
 
-        assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).endsWith("verify -q\n");
-        assertThat(home.resolve("apt")).content().contains("--no-install-recommends chromium chromium-driver -qq");
+    @Test
+    void verifyInstallsTheBrowserWhereItIsMissingAndRunsBothTiers() throws IOException {
+        prepareTestRun();
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).contains("Passed: 9 tests, 0 skipped");
+        assertThat(Files.readAllLines(home.resolve("maven")))
+                .satisfiesExactlyInAnyOrder(
+                        call -> assertThat(call).endsWith("-Pfast verify -q"),
+                        call -> assertThat(call).endsWith("-Pslow test -q"),
+                        call -> assertThat(call).endsWith("-Pslow -DskipUnitTests verify -q"));
+        assertThat(home.resolve("apt"))
+                .content()
+                .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm -qq");
+    }
+
+    @Test
+    void fastTierNeedsNoBrowser() throws IOException {
+        prepareTestRun();
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq test")).contains("Passed: 3 tests");
+        assertThat(home.resolve("apt")).doesNotExist();
+    }
+
+    @Test
+    void slowTierBuildsOnlyWhereSourcesHaveChanged() throws IOException {
+        prepareTestRun();
+        shell.run("touch -t 202001010000 mq-dist/src mq-dist/src/*");
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
+        shell.run("PATH=$HOME/bin ./mq test");
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).doesNotContain("Building");
+        shell.run("touch -t 201901010000 target/built-tests");
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Pfast, FooTest.claim", "-Pslow test, FooTest.claim", "-DskipUnitTests, FooTest.claim", "lint, SC2086"
+    })
+    void failureOfAnyStepFailsTheRunAndIsRepeated(String step, String failure) throws IOException {
+        prepareTestRun();
+        shell.export("FAIL", step);
+
+        Shell.Outcome outcome = shell.attempt("PATH=$HOME/bin ./mq verify");
+
+        assertThat(outcome.status()).isEqualTo(1);
+        assertThat(outcome.output()).contains(failure).doesNotContain("Passed");
     }
 
     @ParameterizedTest

@@ -24,9 +24,9 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Bound;
-import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
+import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
@@ -104,6 +104,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -261,7 +262,7 @@ class AccessTest {
     }
 
     private static Optional<String> hash(String password) {
-        return Optional.of(Passwords.hash(password.toCharArray()));
+        return Optional.of(TestPasswords.hash(password));
     }
 
     private void put(User user) {
@@ -350,6 +351,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionThatOnlyGuessesIsAnsweredNoMoreAndOthersAre() throws Exception {
         for (int i = 0; i < GuessWatch.GUESSES_MAX; i++) {
             assertThat(call(AdminServiceGrpc.getPingMethod(), "Bearer mq_" + i)).isEqualTo(Code.UNAUTHENTICATED);
@@ -384,6 +386,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("slow")
     void openStreamsEndWithTheirPasswordOrToken() {
         put(new User("reader", hash("right"), Set.of("consumer"), ""));
         AccessEntry token = AccessToken.of("mq_job", "admin", "job", Instant.EPOCH, Optional.empty(), List.of())
@@ -415,6 +418,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("slow")
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
         put(new io.mq.core.access.Quota(
                         Subject.user("stranger"), Map.of(Bound.PUBLISH_BYTES, 100_000L, Bound.CONSUME_BYTES, 100_000L))
@@ -441,6 +445,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionBeyondTheQuotaIsServedOnceAnotherHasClosed() {
         Quota quota = Quota.newBuilder()
                 .setUser("stranger")

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a subscriber does not take stays on the disk. */
+@Tag("slow")
 class BackPressureTest {
 
     /** The smallest window that HTTP/2 starts with. */

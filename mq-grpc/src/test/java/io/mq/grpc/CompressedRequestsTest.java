@@ -21,12 +21,14 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients may compress any request, with the codecs that gRPC names; that has nothing to do with compressed batches. */
+@Tag("slow")
 class CompressedRequestsTest {
 
     private final SwitchedLeadership leadership = new SwitchedLeadership();

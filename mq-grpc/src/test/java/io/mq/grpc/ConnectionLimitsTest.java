@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -149,6 +150,7 @@ class ConnectionLimitsTest {
 
     /** Every 30 s, which is what the documentation has clients do, is far less. */
     @Test
+    @Tag("slow")
     void clientMayAskOnceASecondWhetherTheServerIsThere() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int i = 0; i < 4; i++) {

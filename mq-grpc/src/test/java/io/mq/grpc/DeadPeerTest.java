@@ -12,10 +12,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client that is gone without a word is found out by asking it. */
+@Tag("slow")
 class DeadPeerTest {
 
     private static final Duration KEEPALIVE_TIME = Duration.ofSeconds(10);

@@ -38,10 +38,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that does not lead passes calls on to the one that does; its own broker has nothing to answer from. */
+@Tag("slow")
 class ForwardingTest {
 
     private static final int MANY = 3_000;

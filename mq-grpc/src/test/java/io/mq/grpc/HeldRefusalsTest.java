@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class HeldRefusalsTest {
 
-    private static final BrokerException WAIT =
+    private final BrokerException busy =
             BrokerException.of(Reason.BROKER_BUSY, "wait").retryAfter(Duration.ofSeconds(30));
 
     private final HeldRefusals refusals = new HeldRefusals();
@@ -33,13 +33,13 @@ class HeldRefusalsTest {
     void guesserWaitsForRefusalsWhileThereIsRoomToHoldThem() {
         socket.freezeTime();
         for (int i = 0; i <= HeldRefusals.HELD_MAX; i++) {
-            refuse(WAIT);
+            refuse(busy);
         }
         assertThat(ended).isOne();
 
         socket.advanceTimeBy(HeldRefusals.HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS);
         socket.runScheduledPendingTasks();
-        refuse(WAIT);
+        refuse(busy);
 
         assertThat(ended).isEqualTo(HeldRefusals.HELD_MAX + 1);
     }

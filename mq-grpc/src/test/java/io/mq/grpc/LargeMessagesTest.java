@@ -30,7 +30,7 @@ class LargeMessagesTest {
                 .publish(Requests.message("t", new byte[LARGE_BYTES]).build());
         server.publish("t", "behind");
         // A group is there as long as it has committed something.
-        var committed = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+        server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
     }
 
     private MessageQueueServiceStub client(int bytesMax) {
@@ -71,7 +71,7 @@ class LargeMessagesTest {
             assertThat(warnings(log)).singleElement().asString().contains("3 times", "'g'", "offset 1");
         }
 
-        var committed = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
+        server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
         assertThat(problems()).isEmpty();
     }
 
@@ -112,7 +112,7 @@ class LargeMessagesTest {
         for (int i = 0; i < 4; i++) {
             Tail tail = Tail.reading(client, Requests.member("t", "g", "c"));
             tail.await(i == 0 ? 2 : 1);
-            var committed = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
+            server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
             tail.cancel();
             await().until(() -> server.broker().status().subscriptions() == 0);
         }

@@ -19,10 +19,12 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What becomes of calls while leaders come and go. */
+@Tag("slow")
 class LeaderChangeTest {
 
     private final SwitchedLeadership leadership = new SwitchedLeadership();

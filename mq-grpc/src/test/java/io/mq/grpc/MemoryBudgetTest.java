@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Subscribe", "Fetch"})
+    @Tag("slow")
     void callsThatDoNotReadAreResetAndAReaderGetsEverything(String method) throws Exception {
         server.fill("t", 4, 60_000);
         Message request = method.equals("Fetch")

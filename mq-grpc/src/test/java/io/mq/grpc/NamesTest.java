@@ -10,12 +10,14 @@ import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.FetchOffsetsRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rule for names, wherever a client may give one. */
+@Tag("slow")
 class NamesTest {
 
     private static final String LONGEST = "n".repeat(249);

@@ -2,7 +2,6 @@ package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.grpc.OwnedPartitions.Key;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class OwnedPartitionsTest {
 
-    private static final Key KEY = new Key("t", 3);
+    private static final OwnedPartitions.Key KEY = new OwnedPartitions.Key("t", 3);
     private static final long GENERATION = 7;
 
     private final OwnedPartitions owned = new OwnedPartitions();
@@ -57,7 +56,7 @@ class OwnedPartitionsTest {
 
     @Test
     void deadlinesAreCancelledWhenTheConsumerIsGone() {
-        owned.assigned(new Key("t", 4), GENERATION, 0);
+        owned.assigned(new OwnedPartitions.Key("t", 4), GENERATION, 0);
         owned.revoked(KEY, released::incrementAndGet, deadline);
         owned.end();
         assertThat(deadline).isCancelled();

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -348,6 +349,7 @@ class PublishStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void windowHoldsNoMoreThanSomeFramesHoweverSmall() throws Exception {
         Frames frames = open();
         frames.init("t", 0);
@@ -365,6 +367,7 @@ class PublishStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void clientThatDoesNotReadResultsIsNotReadFromEither() throws Exception {
         Frames frames = Frames.openWithoutReading(MessageQueueServiceGrpc.newStub(
                 server.newChannel(channel -> channel.flowControlWindow(SMALL_WINDOW_BYTES))));

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -139,6 +140,7 @@ class QueueStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void workerThatFinishesReleasesAndOneThatVanishesCostsAnAttempt() throws Exception {
         server.publish("t", "a");
         Work finishing = ready(init(1));

@@ -32,10 +32,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server that is closed finishes what it has begun, and leaves nothing behind. */
+@Tag("slow")
 class ShutdownTest {
 
     /** The fixture's mq.shutdown-grace, and what closing may take beside it on a busy machine. */

@@ -13,10 +13,12 @@ import io.mq.proto.PeekRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that do not read large messages, beside others that do. The server has memory for two at a time. */
+@Tag("slow")
 class SlowReadersTest {
 
     private static final int LARGE_BYTES = 3 << 20;

@@ -11,10 +11,12 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A group member that takes nothing while messages wait for it has to make room. */
+@Tag("slow")
 class StalledMemberTest {
 
     private static final int WINDOW = 65_535;

@@ -11,9 +11,11 @@ import io.grpc.stub.MetadataUtils;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.PingRequest;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class TrustedProxyTest {
 
     @RegisterExtension

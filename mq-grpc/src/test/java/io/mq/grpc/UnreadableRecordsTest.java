@@ -246,7 +246,7 @@ class UnreadableRecordsTest {
 
     private static boolean isRecord(byte[] bytes) {
         try {
-            Record.parseFrom(bytes);
+            var unused = Record.parseFrom(bytes);
             return true;
         } catch (InvalidProtocolBufferException e) {
             return false;

@@ -89,6 +89,7 @@ class OutputMixinTest {
     private static final class Holder {
 
         @CommandLine.Mixin
+        @SuppressWarnings("UnusedVariable") // picocli reads it.
         private final OutputMixin output;
 
         Holder(OutputMixin output) {

@@ -71,6 +71,7 @@ class TuningTest {
     private static final class Holder {
 
         @Mixin
+        @SuppressWarnings("UnusedVariable") // picocli reads it.
         private final Tuning tuning;
 
         Holder(Tuning tuning) {

@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any bit of any file of a data directory is turned over: a wrong message is never delivered, nor one left out. */
+@Tag("slow")
 class BitRotTest {
 
     private static final int MESSAGES = 300;

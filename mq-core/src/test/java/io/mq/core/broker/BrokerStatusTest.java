@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a broker feels when its disk or its checkpoint store is ill. */
@@ -112,6 +113,7 @@ class BrokerStatusTest {
     }
 
     @Test
+    @Tag("slow")
     void rottenMessageIsFoundByTheScrubber() {
         Path segment = disk.files().stream()
                 .filter(file -> file.toString().endsWith(".log"))

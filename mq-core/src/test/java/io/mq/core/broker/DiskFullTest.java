@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The disk has no more room from some moment on, each one in turn; and then it has room again. */
@@ -125,6 +126,7 @@ class DiskFullTest {
     }
 
     @Test
+    @Tag("slow")
     void fromAnyGrowthOnLosesNothingAcknowledgedAndEndsByItself() throws IOException {
         int stalls = 0;
         int refusals = 0;

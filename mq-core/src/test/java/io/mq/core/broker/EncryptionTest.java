@@ -50,6 +50,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -290,6 +291,7 @@ class EncryptionTest {
     }
 
     @Test
+    @Tag("slow")
     void whatWasStoredBeforeIsEncryptedInTheBackground() throws Exception {
         fixture.set("mq.checkpoint.interval", "100ms").set(SETTING, "").start();
         fixture.create(TOPIC, 1);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class FeatureLevelTest {
     }
 
     @Test
+    @Tag("slow")
     void masterKeyKeepsTheWayBackToAVersionWithEncryption() throws IOException {
         storeDataOfLevel(Levels.PAYLOADS);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();

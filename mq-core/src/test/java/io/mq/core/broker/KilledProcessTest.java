@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process with a real broker, killed while it publishes. */
+@Tag("slow")
 class KilledProcessTest {
 
     private static final int ACKNOWLEDGED_MIN = 500;

@@ -8,11 +8,13 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.state.StateImage;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The power fails at every single operation on the disk, and everything acknowledged is there afterwards. */
+@Tag("slow")
 class PowerCutTest {
 
     /** The time grows with the square of this number. */

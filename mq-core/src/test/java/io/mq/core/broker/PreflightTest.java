@@ -16,7 +16,7 @@ class PreflightTest {
     void nodeNeedsTwoClusterPortsAndNoThird() {
         // Others may have a port before the one that the system gives.
         await().ignoreExceptions().untilAsserted(() -> {
-            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = taken.getLocalPort();
                 Preflight.requireClusterPortsFree(new HostAndPort(HOST, port - 2));
                 assertThatThrownBy(() -> Preflight.requireClusterPortsFree(new HostAndPort(HOST, port - 1)))

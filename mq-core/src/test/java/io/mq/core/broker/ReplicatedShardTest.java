@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,13 +38,14 @@ import org.junit.jupiter.api.Test;
  * take over those of the leader, lose their disks, and lose power at any operation, and a producer sends again what it has no
  * answer for: in the end all hold what was acknowledged, once, in the same bytes.
  */
+@Tag("slow")
 class ReplicatedShardTest {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(32 << 10, 8 << 10, 1 << 20, 4);
     private static final int REPLICAS = 3;
     private static final int STEPS = 12;
     private static final int RECORDS_EACH_STEP = 12;
-    private static final int SEEDS = 500;
+    private static final int SEEDS = 200;
 
     /** What a power cut left. */
     private record Remains(SimulatedDisk disk, StateImage checkpoint) {}

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ class SearchTest {
 
     @ParameterizedTest
     @CsvSource({"1, false, false", "2, true, false", "3, true, true"})
+    @Tag("slow")
     void pagesHaveEachMatchOnceAndByTimeWhateverTheSizes(long seed, boolean isFromDisk, boolean isEncrypted)
             throws IOException {
         if (isEncrypted) {
@@ -143,6 +145,7 @@ class SearchTest {
     }
 
     @Test
+    @Tag("slow")
     void requestEndsAtItsBudgetAndTheNextGoesOn() {
         publish(0, List.of(Records.record("needle")));
         Record hay = Records.record("x".repeat(250_000));
@@ -173,6 +176,7 @@ class SearchTest {
     }
 
     @Test
+    @Tag("slow")
     void tailThatIsCutShortSaysHowManyOlderMessagesItHasNotLookedAt() {
         publish(0, List.of(Records.record("hit")));
         List<Record> hay = List.of(Records.record(" ".repeat(250 << 10)));

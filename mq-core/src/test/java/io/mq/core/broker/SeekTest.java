@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +140,7 @@ class SeekTest {
 
     /** A consumer commits all the time; each time it has been sent everything, the group is moved back to the beginning. */
     @Test
+    @Tag("slow")
     void noCommitOfWhatWasSentBeforeGetsPastASeek() {
         RecordingSubscriber subscriber = new RecordingSubscriber(0);
         Subscription subscription = fixture.join("g", "c1", "t", subscriber);

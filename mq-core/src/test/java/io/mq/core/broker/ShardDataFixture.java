@@ -190,9 +190,10 @@ public final class ShardDataFixture implements AutoCloseable {
     }
 
     private static String payload(ByteBuffer record) {
-        return StandardCharsets.UTF_8
-                .decode(RecordCodec.decode(record).payload())
-                .toString();
+        ByteBuffer payload = RecordCodec.decode(record).payload();
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Closes in good order, without a last checkpoint. */

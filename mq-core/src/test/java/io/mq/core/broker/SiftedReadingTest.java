@@ -37,12 +37,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What readers of the log get of filtered and expired messages. A message's payload begins with its offset. */
+@Tag("slow")
 class SiftedReadingTest {
 
     private static final Header WANTED = new Header("wanted", "true");
@@ -202,7 +204,7 @@ class SiftedReadingTest {
             IntStream.range(0, headers.size())
                     .filter(i -> headers.get(i).equals(WANTED))
                     .forEach(i -> wanted.add(end + i));
-            publish(Compression.values()[batch % Compression.values().length], headers);
+            publish(List.of(Compression.values()).get(batch % Compression.values().length), headers);
         }
         for (int credit : new int[] {1, 7, 100_000}) {
             filter("g" + credit, "wanted");

@@ -17,9 +17,11 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a broker does without being asked. */
+@Tag("slow")
 class UpkeepTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();

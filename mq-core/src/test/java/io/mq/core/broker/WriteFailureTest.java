@@ -24,9 +24,11 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The disk answers one operation with an I/O error, each one in turn; nothing acknowledged is lost. */
+@Tag("slow")
 class WriteFailureTest {
 
     private static final int RECORDS = 120;

@@ -18,7 +18,6 @@ import io.mq.core.state.GroupRecords;
 import io.mq.core.state.PageKey;
 import io.mq.core.state.Placements;
 import io.mq.core.state.ProducerSequences;
-import io.mq.core.state.ProducerSequences.Key;
 import io.mq.core.state.ProducerSequences.StoredBatch;
 import io.mq.core.state.ProducerState;
 import io.mq.core.state.StateDelta;
@@ -126,7 +125,7 @@ public abstract class CheckpointStoreContract {
                 .with(before.partition(0), new LogState(3, 9, 5, 1000, 7))
                 .with(offset("billing", before.partition(1), 7))
                 .with(new ProducerState(5, 1, 9))
-                .with(new Key(5, before.partition(0)), new ProducerSequences(3, List.of()))
+                .with(new ProducerSequences.Key(5, before.partition(0)), new ProducerSequences(3, List.of()))
                 .delta());
         Topic after = topic(4, "after");
         StateImage image = Deltas.at(new LogPosition(3, 20), 5)
@@ -134,7 +133,9 @@ public abstract class CheckpointStoreContract {
                 .with(after.partition(0), new LogState(1, 2, 0, 100, 9))
                 .with(offset("shipping", after.partition(0), 1))
                 .with(new ProducerState(6, 2, 10))
-                .with(new Key(6, after.partition(1)), new ProducerSequences(4, List.of(new StoredBatch(1, 3, 8))))
+                .with(
+                        new ProducerSequences.Key(6, after.partition(1)),
+                        new ProducerSequences(4, List.of(new StoredBatch(1, 3, 8))))
                 .image();
         store.replace(image);
         assertThat(store.load()).isEqualTo(image);
@@ -195,8 +196,8 @@ public abstract class CheckpointStoreContract {
         Topic b = topic(2, "b");
         LogState log = new LogState(0, 1, 0, 100, 1);
         ProducerState producer = new ProducerState(5, 1, 9);
-        Key key = new Key(5, a.partition(0));
-        Key other = new Key(5, b.partition(0));
+        ProducerSequences.Key key = new ProducerSequences.Key(5, a.partition(0));
+        ProducerSequences.Key other = new ProducerSequences.Key(5, b.partition(0));
         store.save(Deltas.at(1, 3)
                 .with(a, b)
                 .with(a.partition(0), log)
@@ -241,7 +242,7 @@ public abstract class CheckpointStoreContract {
                 .without(never)
                 .without(never.partition(0))
                 .without(offset("never seen", never.partition(0), 1))
-                .without(new Key(7, never.partition(0))));
+                .without(new ProducerSequences.Key(7, never.partition(0))));
     }
 
     @Test
@@ -361,19 +362,19 @@ public abstract class CheckpointStoreContract {
                 IntStream.range(0, ProducerSequences.RECENT_MAX)
                         .mapToObj(i -> new StoredBatch(i - 8, Integer.MAX_VALUE - i, Long.MAX_VALUE - i))
                         .toList());
-        Key key = new Key(last.id(), topic.partition(1));
+        ProducerSequences.Key key = new ProducerSequences.Key(last.id(), topic.partition(1));
         assertSaved(Deltas.at(1, 2)
                 .with(first)
                 .with(last)
                 .with(key, full)
-                .with(new Key(first.id(), topic.partition(0)), new ProducerSequences(7, List.of())));
+                .with(new ProducerSequences.Key(first.id(), topic.partition(0)), new ProducerSequences(7, List.of())));
         ProducerState later = new ProducerState(last.id(), 2, 3);
         assertSaved(
                 Deltas.at(2, 2)
                         .with(later)
                         .with(key, ONE_BATCH)
                         .without(first)
-                        .without(new Key(first.id(), topic.partition(0)))
+                        .without(new ProducerSequences.Key(first.id(), topic.partition(0)))
                         .delta(),
                 Deltas.at(2, 2).with(later).with(key, ONE_BATCH).image());
     }

@@ -105,7 +105,7 @@ class SnapshotTest {
 
     private void publish(String prefix, int count) {
         for (int i = 0; i < count; i++) {
-            var appended = sender.fixture
+            sender.fixture
                     .data()
                     .journal()
                     .submit(ShardDataFixture.append(topic.partition(0), prefix + i + ".".repeat(200)))
@@ -115,7 +115,7 @@ class SnapshotTest {
 
     /** Gives up all messages but the last. */
     private void advanceStart() {
-        var advanced = sender.fixture
+        sender.fixture
                 .data()
                 .journal()
                 .submit(new AdvanceLogStartCommand(topic.partition(0), 59))
@@ -175,7 +175,7 @@ class SnapshotTest {
     void whatTheReceiverHadBeforeIsGone() throws IOException {
         receiver.member.deliver(30);
         receiver.fixture.data().checkpoint();
-        var deleted = sender.fixture
+        sender.fixture
                 .data()
                 .journal()
                 .submit(new DeleteTopicCommand(topic.id()))
@@ -273,7 +273,7 @@ class SnapshotTest {
         try (OutgoingSnapshot snapshot = open()) {
             advanceStart();
             sender.fixture.data().checkpoint();
-            var deleted = sender.fixture
+            sender.fixture
                     .data()
                     .journal()
                     .submit(new DeleteTopicCommand(topic.id()))

@@ -17,9 +17,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages arrive, subscribers become ready and runs come to their end on threads of their own, all at once. */
+@Tag("slow")
 class SubscriptionRaceTest {
 
     private static final int MESSAGES = 2000;
@@ -30,6 +32,7 @@ class SubscriptionRaceTest {
 
     private static final int PING_PONGS = 20_000;
     private static final int CHANGES = 500;
+    private static final int SPINS_BEFORE_YIELD = 1_000;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private record Reader(RecordingSubscriber subscriber, Subscription subscription) {}
@@ -157,15 +160,25 @@ class SubscriptionRaceTest {
 
     private static void meet(AtomicInteger ready) {
         ready.incrementAndGet();
-        while (ready.get() < 2) {
+        for (int spins = 0; ready.get() < 2; spins++) {
+            spin(spins);
+        }
+    }
+
+    /** Spins, to react at once, but yields after a while: on a loaded host, the other thread may be waiting for this core. */
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding only saves time.
+    private static void spin(int spinsSoFar) {
+        if (spinsSoFar < SPINS_BEFORE_YIELD) {
             Thread.onSpinWait();
+        } else {
+            Thread.yield();
         }
     }
 
     private static boolean soon(BooleanSupplier condition) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
+        for (int spins = 0; !condition.getAsBoolean() && System.nanoTime() < deadline; spins++) {
+            spin(spins);
         }
         return condition.getAsBoolean();
     }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class NioDiskTest extends DiskContract {
     }
 
     @Test
+    @Tag("slow")
     void writeToAFullDiskIsADiskFullException() throws IOException {
         assumeThat(FULL_DEVICE).exists();
         try (DiskFile full = disk.open(FULL_DEVICE)) {
@@ -55,6 +57,7 @@ class NioDiskTest extends DiskContract {
 
     /** The JDK keeps what it copies the heap's bytes to, for each thread. */
     @Test
+    @Tag("slow")
     void largeBuffersTakeLittleMemoryOutsideOfTheHeap() throws IOException {
         byte[] content = new byte[64 << 20];
         new Random(1).nextBytes(content);

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A disk in memory that knows what has been forced. {@link #afterPowerCut} makes the disk that a machine would find
@@ -111,7 +112,7 @@ public final class SimulatedDisk implements Disk {
                 (name, inode) -> after.names.put(name, Inode.forced(survivingContent(inode, survival, random))));
         after.durableNames.putAll(after.names);
         // A file whose deletion was not durable has kept its directory, too.
-        survivors.keySet().forEach(file -> after.createDirectories(file.getParent()));
+        survivors.keySet().stream().map(Path::getParent).distinct().forEach(after::createDirectories);
         return after;
     }
 
@@ -142,8 +143,10 @@ public final class SimulatedDisk implements Disk {
         return written(content, change.position + from, change.bytes, from, to - from);
     }
 
+    /** Writes in place unless the content has to grow. */
     private static byte[] written(byte[] content, long position, byte[] bytes, int from, int length) {
-        byte[] result = Arrays.copyOf(content, (int) Math.max(content.length, position + length));
+        int end = (int) position + length;
+        byte[] result = end <= content.length ? content : Arrays.copyOf(content, end);
         System.arraycopy(bytes, from, result, (int) position, length);
         return result;
     }
@@ -233,10 +236,9 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized List<Path> list(Path directory) {
-        Set<Path> all = new HashSet<>(names.keySet());
-        all.addAll(directories);
-        return all.stream()
-                .filter(path -> directory.equals(path.getParent()))
+        return Stream.concat(names.keySet().stream(), directories.stream())
+                .filter(path -> path.startsWith(directory) && path.getNameCount() == directory.getNameCount() + 1)
+                .distinct()
                 .sorted()
                 .toList();
     }
@@ -331,7 +333,7 @@ public final class SimulatedDisk implements Disk {
                     length = shortWrites.nextInt(1, length + 1);
                 }
                 long growth = position + length - inode.content.length;
-                if (growth > usableBytes(path) && growth > 0) {
+                if (growth > 0 && capacity < Long.MAX_VALUE && growth > usableBytes(path)) {
                     throw new DiskFullException(path, new IOException("No space left on device"));
                 }
                 byte[] bytes = new byte[length];

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bytes of journal files are cut off, zeroed and turned over, one place after the other, and the journal is replayed. */
@@ -94,6 +95,7 @@ class JournalDamageTest {
      * flipped bit is noticed, or lies where nothing is stored.
      */
     @Test
+    @Tag("slow")
     void flippedBitAnywhereIsRefusedOrCostsAtMostTheLastRound() throws IOException {
         Place last = block(1);
         List<String> all = trace.commands();

@@ -16,8 +16,6 @@ import java.util.List;
  */
 public final class SimulatedRaftLog {
 
-    private static final IOException NOBODY_KNOWS = new IOException("the leader was deposed");
-
     /** Guarded by {@code this}. */
     private final List<Committed> entries = new ArrayList<>();
 
@@ -55,7 +53,7 @@ public final class SimulatedRaftLog {
                 Boolean isCommitted = isUnansweredCommitted;
                 isUnansweredCommitted = null;
                 if (isCommitted != null && !isCommitted) {
-                    proposal.doubt(NOBODY_KNOWS);
+                    proposal.doubt(new IOException("the leader was deposed"));
                     return;
                 }
                 last = new LogPosition(last.term(), last.index() + 1);
@@ -63,7 +61,7 @@ public final class SimulatedRaftLog {
                 entries.add(new Committed(last, copy.put(proposal.entry()).flip()));
                 if (isCommitted != null) {
                     deliver(1);
-                    proposal.doubt(NOBODY_KNOWS);
+                    proposal.doubt(new IOException("the leader was deposed"));
                     return;
                 }
                 applied++;

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes come, go and are drained at random; nominations are followed, or not, or somebody else is elected.
  */
+@Tag("slow")
 class PlacementHistoryTest {
 
     private static final int SEEDS = 2000;

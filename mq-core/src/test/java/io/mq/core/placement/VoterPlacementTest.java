@@ -170,9 +170,9 @@ class VoterPlacementTest {
             assertThat(changes).extracting(VoterChange::shard).doesNotHaveDuplicates();
             assertThat(changes).allSatisfy(change -> {
                 ShardVoters shard = shards.get(change.shard());
-                assertThat(change.promoted().stream()).allMatch(shard.observers()::contains);
+                assertThat(change.promoted().stream()).isSubsetOf(shard.observers());
                 assertThat(change.promoted().stream()).allMatch(present::contains);
-                assertThat(change.demoted().stream()).allMatch(shard.voters()::contains);
+                assertThat(change.demoted().stream()).isSubsetOf(shard.voters());
                 assertThat(change.demoted()).isNotEqualTo(shard.leader());
             });
             return changes;

@@ -27,11 +27,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A flipped bit under a queue group or among scheduled messages. */
+@Tag("slow")
 class DamagedMessagesTest extends QueueFixture {
     private static final Due IN_A_MINUTE = new Due.After(Duration.ofMinutes(1));
 

@@ -38,11 +38,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Taking a few messages of a batch costs neither an object for each of its records nor the whole batch each time. */
+@Tag("slow")
 class LargeBatchesTest extends QueueFixture {
     /** Just under 1 MiB. An object for each takes 6 MB. */
     private static final int COUNT = 100_000;

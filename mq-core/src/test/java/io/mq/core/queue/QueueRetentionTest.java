@@ -25,11 +25,13 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What queues keep when retention comes, the disk is full or their dead letters are deleted. */
+@Tag("slow")
 class QueueRetentionTest extends QueueFixture {
     private static final String LETTERS = TOPIC + ".dlq";
     private static final Duration BEYOND_RETENTION = Duration.ofDays(8);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QueuesTest extends QueueFixture {
@@ -212,6 +213,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
+    @Tag("slow")
     void parkedKeyHoldsBackABoundedNumberAndSaysSo() {
         configure("", 1, RetryPolicy.AfterLastAttempt.PARK_KEY);
         publish(15_000, i -> record(i == 5 ? "other" : "stuck", "m" + i));
@@ -230,6 +232,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
+    @Tag("slow")
     void stateStaysWithinItsMemoryAndHealthSaysSo() throws IOException {
         fixture.set("mq.queues.state-bytes-max", "256KiB").restart();
         publish(20_000, i -> record("m"));

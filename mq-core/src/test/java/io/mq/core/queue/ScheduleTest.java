@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest extends QueueFixture {
@@ -32,6 +33,7 @@ class ScheduleTest extends QueueFixture {
     }
 
     @Test
+    @Tag("slow")
     void messagesJoinByDueTimeAndThenAsTheyCameOverPagesLanesAndARestart() throws IOException {
         Random random = new Random(1);
         List<String> expected = new ArrayList<>();

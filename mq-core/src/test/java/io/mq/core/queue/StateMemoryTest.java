@@ -19,10 +19,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class StateMemoryTest extends QueueFixture {
     private static final int SETTING = 512 << 10;
     private static final int LIMIT = SETTING + SETTING / 2;

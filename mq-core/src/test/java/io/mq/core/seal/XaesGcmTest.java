@@ -27,6 +27,7 @@ class XaesGcmTest {
     }
 
     /** Answers one nonce, again and again. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Repeated(byte[] nonce) implements RandomGenerator {
 
         @Override

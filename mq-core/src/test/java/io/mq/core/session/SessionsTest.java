@@ -15,6 +15,7 @@ import io.mq.core.access.Quota;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.Subject;
+import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SeekRequest;
@@ -65,6 +66,7 @@ import javax.net.ssl.X509TrustManager;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,7 +94,7 @@ class SessionsTest {
         fixture.create("orders", 1);
         fixture.create("other", 1);
         sessions = sessions(SignIn.REQUIRED);
-        put(new User("alice", Optional.of(Passwords.hash("secret".toCharArray())), Set.of("consumer"), ""));
+        put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of("consumer"), ""));
         allow("publish topic:orders");
     }
 
@@ -193,7 +195,7 @@ class SessionsTest {
 
     @Test
     void topicThatNobodyMaySeeIsAnsweredLikeOneThatIsMissing() {
-        put(new User("alice", Optional.of(Passwords.hash("secret".toCharArray())), Set.of(), ""));
+        put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of(), ""));
         Session alice = signIn(basic("alice", "secret"));
         assertThat(alice.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
         assertThatThrownBy(() -> alice.describeTopic("other"))
@@ -231,7 +233,7 @@ class SessionsTest {
         assertThat(ends).extracting(BrokerException::reason).containsExactly(Reason.PERMISSION_DENIED);
 
         idle.close();
-        put(new User("alice", Optional.of(Passwords.hash("other".toCharArray())), Set.of("consumer"), ""));
+        put(new User("alice", Optional.of(TestPasswords.hash("other")), Set.of("consumer"), ""));
         assertRefused(Reason.UNAUTHENTICATED, () -> alice.describeTopic("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "secret")));
         assertThat(signIn(basic("alice", "other")).topics()).hasSize(2);
@@ -259,6 +261,7 @@ class SessionsTest {
     }
 
     @Test
+    @Tag("slow")
     void whoGuessesIsSlowedDownAndNobodyIsLockedOut() {
         for (int i = 0; i < 6; i++) {
             assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
@@ -443,7 +446,7 @@ class SessionsTest {
     }
 
     private Session aliceWithoutRoles() {
-        put(new User("alice", Optional.of(Passwords.hash("secret".toCharArray())), Set.of(), ""));
+        put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of(), ""));
         return signIn(basic("alice", "secret"));
     }
 
@@ -538,6 +541,7 @@ class SessionsTest {
     }
 
     @Test
+    @Tag("slow")
     void ownPasswordDoesNotMakeUpForGuessesAtAnothers() {
         guess("admin", 5);
         signIn(basic("alice", "secret"));
@@ -547,6 +551,7 @@ class SessionsTest {
     }
 
     @Test
+    @Tag("slow")
     void mistypingIsMadeUpForByTheRightPasswordOrByTime() {
         guess("alice", 5);
         signIn(basic("alice", "secret"));
@@ -694,6 +699,7 @@ class SessionsTest {
     }
 
     @Test
+    @Tag("slow")
     void unknownNameIsRefusedAndThrottledWhileAnIdentityStoreFails() {
         sessions = sessions(SignIn.REQUIRED, new TrustingUsers() {
             @Override

@@ -200,7 +200,8 @@ final class CommandMix {
         };
         return random.nextInt(3) == 0
                 ? new DeleteAccessEntryCommand(entry.key())
-                : new PutAccessEntryCommand(entry, Expected.values()[random.nextInt(Expected.values().length)]);
+                : new PutAccessEntryCommand(
+                        entry, List.of(Expected.values()).get(random.nextInt(Expected.values().length)));
     }
 
     private RecordBatch anyBatch() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same commands give the same answers, an equal state and byte-identical segments, however they are applied. */
@@ -84,6 +85,7 @@ class DeterminismTest {
     }
 
     @Test
+    @Tag("slow")
     void groupingOfFlushesChangesNothing() {
         Seeds.forEach(SEEDS, random -> {
             long seed = random.nextLong();
@@ -94,6 +96,7 @@ class DeterminismTest {
     }
 
     @Test
+    @Tag("slow")
     void commandsReadFromTheJournalGiveTheSameBytes() {
         Seeds.forEach(SEEDS, random -> {
             long seed = random.nextLong();
@@ -108,6 +111,7 @@ class DeterminismTest {
     }
 
     @Test
+    @Tag("slow")
     void checkpointAndReplayGiveTheSameBytesWhereverTheyComeAndWhateverSurvives() {
         AtomicInteger restarts = new AtomicInteger();
         Seeds.forEach(SEEDS, random -> {

@@ -11,7 +11,6 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.ProducerSequences.Key;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Producers are remembered as by one who looks through all of them each time, and without looking through all of them. */
@@ -53,7 +53,7 @@ class ProducerStatesTest {
     /** Looks through all of them each time. */
     private static final class NaiveProducers {
         private final Map<Long, ProducerState> producers = new HashMap<>();
-        private final Map<Key, ProducerSequences> sequences = new HashMap<>();
+        private final Map<ProducerSequences.Key, ProducerSequences> sequences = new HashMap<>();
 
         ProducerState open(long id, Instant time) {
             ProducerState before = producers.get(id);
@@ -66,7 +66,7 @@ class ProducerStatesTest {
             producers.put(
                     batch.producerId(),
                     new ProducerState(batch.producerId(), batch.producerEpoch(), batch.appendTimeMillis()));
-            Key key = new Key(batch.producerId(), partition);
+            ProducerSequences.Key key = new ProducerSequences.Key(batch.producerId(), partition);
             sequences.put(
                     key, sequences.getOrDefault(key, ProducerSequences.NONE).with(batch));
         }
@@ -113,7 +113,7 @@ class ProducerStatesTest {
     }
 
     private static long anyId(Random random) {
-        return random.nextInt(PRODUCERS) - 2;
+        return random.nextInt(PRODUCERS) - 2L;
     }
 
     private static Instant anyTime(Random random) {
@@ -227,13 +227,14 @@ class ProducerStatesTest {
         long limit = threads.getCurrentThreadCpuTime() + LIMIT.toNanos();
         for (int i = 0; i < MANY; i++) {
             work.accept(i);
-            if (threads.getCurrentThreadCpuTime() > limit) {
+            if (i % 1000 == 999 && threads.getCurrentThreadCpuTime() > limit) {
                 fail("after %s: done with %d of %d", LIMIT, i, MANY);
             }
         }
     }
 
     @Test
+    @Tag("slow")
     void costOfAProducerOrTopicDoesNotGrowWithAllThatAreHeld() {
         Instant between = Instant.EPOCH.plus(Duration.ofHours(1));
         Instant later = between.plus(Duration.ofHours(1));

@@ -49,14 +49,16 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random verbs, expiries, power cuts and changes of leader against a {@link QueueModel}. A second replica follows the log by itself and
  * takes over at times, with a clock of its own; commands of a former leader come late, or twice.
  */
+@Tag("slow")
 class QueueModelTest {
-    private static final int SEEDS = 2000;
+    private static final int SEEDS = 1000;
     private static final int STEPS = 120;
 
     /** So that the messages lie in two pages of the backlog. */

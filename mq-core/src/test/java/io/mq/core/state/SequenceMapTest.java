@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.message.PartitionId;
-import io.mq.core.state.ProducerSequences.Key;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,20 +24,21 @@ class SequenceMapTest {
     private static final int PARTITIONS = 3;
 
     private final SequenceMap found = new SequenceMap();
-    private final Map<Key, ProducerSequences> expected = new HashMap<>();
+    private final Map<ProducerSequences.Key, ProducerSequences> expected = new HashMap<>();
 
     private static long anyProducer(Random random) {
-        return random.nextInt(PRODUCERS) - 2;
+        return random.nextInt(PRODUCERS) - 2L;
     }
 
-    private static Key anyKey(Random random) {
-        return new Key(anyProducer(random), new PartitionId(1 + random.nextInt(TOPICS), random.nextInt(PARTITIONS)));
+    private static ProducerSequences.Key anyKey(Random random) {
+        return new ProducerSequences.Key(
+                anyProducer(random), new PartitionId(1 + random.nextInt(TOPICS), random.nextInt(PARTITIONS)));
     }
 
     private void change(Random random) {
         int dice = random.nextInt(20);
         if (dice < 16) {
-            Key key = anyKey(random);
+            ProducerSequences.Key key = anyKey(random);
             ProducerSequences sequences = new ProducerSequences(random.nextInt(), List.of());
             found.put(key, sequences);
             expected.put(key, sequences);
@@ -52,8 +52,9 @@ class SequenceMapTest {
     }
 
     /** Each key that goes is told. */
-    private void assertRemoved(Predicate<Key> goes, Consumer<Consumer<Key>> removal) {
-        Set<Key> told = new HashSet<>();
+    private void assertRemoved(
+            Predicate<ProducerSequences.Key> goes, Consumer<Consumer<ProducerSequences.Key>> removal) {
+        Set<ProducerSequences.Key> told = new HashSet<>();
         removal.accept(told::add);
         assertThat(told).isEqualTo(expected.keySet().stream().filter(goes).collect(Collectors.toSet()));
         expected.keySet().removeIf(goes);
@@ -65,7 +66,7 @@ class SequenceMapTest {
         assertThat(found.producers())
                 .as("producers")
                 .isEqualTo(expected.keySet().stream()
-                        .map(Key::producerId)
+                        .map(ProducerSequences.Key::producerId)
                         .distinct()
                         .count());
         assertThat(found.topics())
@@ -86,7 +87,7 @@ class SequenceMapTest {
     private List<PartitionId> expectedPartitions(long producer, int topic) {
         return List.copyOf(expected.keySet().stream()
                 .filter(key -> key.producerId() == producer)
-                .map(Key::partition)
+                .map(ProducerSequences.Key::partition)
                 .filter(partition -> partition.topicId() == topic)
                 .collect(Collectors.toCollection(TreeSet::new)));
     }
@@ -97,7 +98,7 @@ class SequenceMapTest {
             for (int i = 0; i < 100; i++) {
                 change(random);
                 assertAgrees();
-                Key key = anyKey(random);
+                ProducerSequences.Key key = anyKey(random);
                 assertThat(found.contains(key)).isEqualTo(expected.containsKey(key));
                 assertThat(found.find(key)).isEqualTo(expected.getOrDefault(key, ProducerSequences.NONE));
             }
@@ -106,9 +107,9 @@ class SequenceMapTest {
 
     @Test
     void whatWasRemovedByProducerAndTopicLeavesNothingBehind() {
-        found.put(new Key(1, new PartitionId(1, 0)), ProducerSequences.NONE);
-        found.put(new Key(1, new PartitionId(2, 0)), ProducerSequences.NONE);
-        found.put(new Key(2, new PartitionId(2, 0)), ProducerSequences.NONE);
+        found.put(new ProducerSequences.Key(1, new PartitionId(1, 0)), ProducerSequences.NONE);
+        found.put(new ProducerSequences.Key(1, new PartitionId(2, 0)), ProducerSequences.NONE);
+        found.put(new ProducerSequences.Key(2, new PartitionId(2, 0)), ProducerSequences.NONE);
         found.removeTopic(2, key -> {});
         assertThat(found.producers()).isEqualTo(1);
         found.removeProducer(1, key -> {});

@@ -12,7 +12,6 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.state.ProducerSequences.Key;
 import io.mq.core.state.ProducerSequences.StoredBatch;
 import io.mq.core.storage.LogState;
 import java.io.ByteArrayInputStream;
@@ -67,7 +66,7 @@ class StateImageCodecTest {
         Map<PartitionId, LogState> logs = new HashMap<>();
         Map<GroupOffset.Key, GroupOffset> offsets = new HashMap<>();
         Map<Long, ProducerState> producers = new HashMap<>();
-        Map<Key, ProducerSequences> sequences = new HashMap<>();
+        Map<ProducerSequences.Key, ProducerSequences> sequences = new HashMap<>();
         for (int i = random.nextInt(5); i > 0; i--) {
             topics.put(
                     i,
@@ -92,7 +91,8 @@ class StateImageCodecTest {
                 recent.add(new StoredBatch(random.nextInt(), random.nextInt(), random.nextLong()));
             }
             sequences.put(
-                    new Key(random.nextLong(), partition(random)), new ProducerSequences(random.nextInt(), recent));
+                    new ProducerSequences.Key(random.nextLong(), partition(random)),
+                    new ProducerSequences(random.nextInt(), recent));
         }
         return new StateImage(
                         new LogPosition(random.nextLong(1, 1L << 40), random.nextLong(1, 1L << 40)),

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bytes of segments and indexes are turned over or cut off, one after the other, and the log is read. */
+@Tag("slow")
 class SegmentDamageTest {
 
     private static final int RECORDS = 40;

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is wrong with a node's certificates is said at its start: the setting, the file and what to do. */
+@Tag("slow")
 class NodeFilesTest {
 
     private static final String KEYSTORE = "mq.cluster.tls.keystore";

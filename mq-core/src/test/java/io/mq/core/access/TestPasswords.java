@@ -1,0 +1,16 @@
+package io.mq.core.access;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.BCrypt.Version;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+
+/** Hashes like those of {@link Passwords}, at bcrypt's lowest cost: making or checking one takes 1/64 of the time. */
+public final class TestPasswords {
+
+    private TestPasswords() {}
+
+    public static String hash(String password) {
+        return BCrypt.with(Version.VERSION_2B, LongPasswordStrategies.hashSha512(Version.VERSION_2B))
+                .hashToString(BCrypt.MIN_COST, password.toCharArray());
+    }
+}
