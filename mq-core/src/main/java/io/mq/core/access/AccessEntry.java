@@ -16,24 +16,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A user, a token or a rule as it is stored. What is kept of each are texts by name, so that another one needs no other
- * layout.
+ * The stored form of a user, token, rule, quota or other item of the access policy. The content is a map of named text
+ * fields, so adding a field does not change the storage format.
  */
 public record AccessEntry(Key key, Map<String, String> fields) {
 
-    /** @param name unique among the entries of its type */
+    /** @param name unique among the entries of the same type */
     public record Key(Type type, String name) {
 
-        /** The checkpoint's column for the name. */
+        /** The width of the checkpoint's name column. */
         private static final int NAME_CHARS_MAX = 250;
 
-        /** The journal would turn an unpaired surrogate into '?', and replicas would then change another entry. */
+        /**
+         * Returns whether the name can be stored unchanged. The journal would replace an unpaired surrogate with '?',
+         * and replicas would then apply the change to a different entry.
+         */
         public boolean isStorable() {
             return name.length() <= NAME_CHARS_MAX && Packer.asStored(name).equals(name);
         }
     }
 
-    /** Numbers are stored, and never given again. */
+    /** The type of an entry. Type numbers are stored and must never be reused. */
     public enum Type {
         USER(1),
         TOKEN(2),
@@ -53,13 +56,14 @@ public record AccessEntry(Key key, Map<String, String> fields) {
             return number;
         }
 
-        /** As people write it. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** @throws IllegalArgumentException where a newer version of mq wrote it */
+        /**
+         * @throws IllegalArgumentException if the number is unknown, which means that a newer version of mq wrote it
+         */
         public static Type of(int number) {
             for (Type type : values()) {
                 if (type.number == number) {
@@ -71,10 +75,10 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         }
     }
 
-    /** A text's bytes are counted by two of them. */
+    /** A text length that always fits a stored field, whose size in bytes is a 16-bit number. */
     static final int TEXT_CHARS_MAX = 20_000;
 
-    /** Estimates of what an entry's objects take, and each role, limit or pattern in it. */
+    /** Estimated heap size of an entry, and of each role, limit or pattern in the entry. */
     private static final int ENTRY_HEAP_BYTES = 400;
 
     private static final int ELEMENT_HEAP_BYTES = 100;
@@ -87,14 +91,14 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         return new AccessEntry(new Key(type, name), fields);
     }
 
-    /** With the fields of a change in place of those of their names. */
+    /** Returns a copy in which the fields of {@code change} replace the fields of the same name. */
     public AccessEntry with(AccessEntry change) {
         Map<String, String> all = new TreeMap<>(fields);
         all.putAll(change.fields);
         return new AccessEntry(key, all);
     }
 
-    /** An estimate of the heap that the entry takes as part of the policy. */
+    /** Returns the estimated heap size of this entry in the {@link AccessPolicy}. */
     public long heapBytes() {
         long bytes = ENTRY_HEAP_BYTES + 2L * key.name().length();
         for (String text : fields.values()) {
@@ -122,13 +126,13 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         });
     }
 
-    /** The stored form of the fields: their number in two bytes, then each one's name and text. */
+    /** Serializes the fields as a two-byte count, followed by the name and value of each field. */
     public byte[] fieldBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         try {
             out.writeShort(fields.size());
-            // In one order, so that equal entries are equal bytes.
+            // Sort the fields so that equal entries serialize to equal bytes.
             for (Map.Entry<String, String> field : new TreeMap<>(fields).entrySet()) {
                 out.writeUTF(field.getKey());
                 out.writeUTF(field.getValue());

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * All users, tokens and rules.
+ * The in-memory state of access control: all users, tokens, rules and quotas.
  *
- * <p>Changed by one thread, read by any.
+ * <p>One thread modifies the policy. Any thread may read it.
  */
 public final class AccessPolicy {
 
@@ -26,28 +26,28 @@ public final class AccessPolicy {
     private final Map<String, String> tokenIdsByHash = new ConcurrentHashMap<>();
     private final Map<String, AccessRule> rules = new ConcurrentHashMap<>();
 
-    /** The same rules, so that a call's cost does not grow with the rules of others. */
+    /** Indexes the rules by subject, so that authorizing a caller does not scan the rules of other users. */
     private final Map<Subject, Set<AccessRule>> rulesBySubject = new ConcurrentHashMap<>();
 
-    /** By the text of whom they are for. */
+    /** Keyed by subject, such as {@code user:alice}. */
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
 
-    /** By the topic's name. */
+    /** Keyed by topic name. */
     private final Map<String, TopicCreator> creators = new ConcurrentHashMap<>();
 
-    /** By the group's name. */
+    /** Keyed by group name. */
     private final Map<String, FilterScope> filterScopes = new ConcurrentHashMap<>();
 
     private final AtomicLong heapBytes = new AtomicLong();
 
     private volatile int revision;
 
-    /** An estimate for all entries. */
+    /** Returns the estimated heap size of all entries. */
     public long heapBytes() {
         return heapBytes.get();
     }
 
-    /** Another one after each change: what was worked out from the policy before may not hold any more. */
+    /** Returns a number that changes with every modification, so that callers can invalidate cached permissions. */
     public int revision() {
         return revision;
     }
@@ -56,7 +56,7 @@ public final class AccessPolicy {
         return Optional.ofNullable(users.get(name));
     }
 
-    /** All users, by name. */
+    /** Returns all users, sorted by name. */
     public List<User> users() {
         return sorted(users.values(), Comparator.comparing(User::name));
     }
@@ -69,7 +69,7 @@ public final class AccessPolicy {
         return Optional.ofNullable(tokenIdsByHash.get(hash)).map(tokens::get);
     }
 
-    /** All tokens, by owner and age. */
+    /** Returns all tokens, sorted by owner and creation time. */
     public List<AccessToken> tokens() {
         return sorted(
                 tokens.values(),
@@ -78,7 +78,6 @@ public final class AccessPolicy {
                         .thenComparing(AccessToken::id));
     }
 
-    /** All tokens, in no order. */
     public Stream<AccessToken> unsortedTokens() {
         return tokens.values().stream();
     }
@@ -87,7 +86,7 @@ public final class AccessPolicy {
         return Optional.ofNullable(rules.get(id));
     }
 
-    /** All rules but those of {@link Role}, by whom they are for. */
+    /** Returns all rules sorted by subject, excluding the built-in permissions of each {@link Role}. */
     public List<AccessRule> rules() {
         return sorted(
                 rules.values(),
@@ -95,13 +94,13 @@ public final class AccessPolicy {
                         .thenComparing(AccessRule::toString));
     }
 
-    /** All quotas, by whom they are for. */
+    /** Returns all quotas, sorted by subject. */
     public List<Quota> quotas() {
         return sorted(
                 quotas.values(), Comparator.comparing(quota -> quota.subject().toString()));
     }
 
-    /** Somebody's own quota, or else that of their roles; empty for none. */
+    /** Returns the caller's own quota if there is one, and otherwise the combined quota of the caller's roles. */
     public Optional<Quota> quotaOf(Caller caller) {
         Quota own = quotas.get(Subject.user(caller.name()).toString());
         return own != null
@@ -112,7 +111,7 @@ public final class AccessPolicy {
                         .reduce(Quota::or);
     }
 
-    /** The names of the topics that a user has created. */
+    /** Returns the names of the topics that a user has created. */
     public List<String> topicsCreatedBy(String user) {
         return creators.values().stream()
                 .filter(creator -> creator.user().equals(user))
@@ -134,7 +133,7 @@ public final class AccessPolicy {
         return all;
     }
 
-    /** What somebody may do, as of now. */
+    /** Returns a snapshot of the caller's current permissions. */
     public Permissions permissionsOf(Caller caller) {
         List<AccessRule> theirs = new ArrayList<>();
         for (String name : caller.roles()) {
@@ -158,8 +157,6 @@ public final class AccessPolicy {
     private Set<AccessRule> rulesOf(Subject subject) {
         return rulesBySubject.getOrDefault(subject, Set.of());
     }
-
-    // --- changes ---
 
     public boolean contains(Key key) {
         return find(key).isPresent();
@@ -214,7 +211,11 @@ public final class AccessPolicy {
         });
     }
 
-    /** @return what goes with it: a user takes their tokens and the rules about them along */
+    /**
+     * Removes an entry. Removing a user also removes the user's tokens, rules, quota and topic creator entries.
+     *
+     * @return the keys of all removed entries
+     */
     public List<Key> remove(Key key) {
         List<Key> gone = new ArrayList<>();
         if (contains(key)) {
@@ -274,7 +275,7 @@ public final class AccessPolicy {
         changed();
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread changes it.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the revision.
     private void changed() {
         revision++;
     }

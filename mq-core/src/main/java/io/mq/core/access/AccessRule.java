@@ -4,8 +4,8 @@ import io.mq.core.access.AccessEntry.Type;
 import java.util.Map;
 
 /**
- * Allows somebody something, or denies it; what is denied stays so, whatever else is allowed. Its text is such as
- * {@code allow user:alice publish topic:orders.*}.
+ * Allows or denies a permission to a user or role, for example {@code allow user:alice publish topic:orders.*}. A deny
+ * rule overrides any allow rule.
  */
 public record AccessRule(boolean allows, Subject subject, Permission permission) {
 
@@ -18,7 +18,7 @@ public record AccessRule(boolean allows, Subject subject, Permission permission)
     private static final String NAME = "name";
     private static final String PERMISSION = "permission";
 
-    /** Names the rule; the same for the same rule, which there is once. */
+    /** Returns an id derived from the rule's text, so that adding the same rule twice stores it only once. */
     public String id() {
         return AccessToken.hash(toString()).substring(0, ID_CHARS);
     }

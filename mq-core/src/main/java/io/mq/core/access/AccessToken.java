@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Lets a program do what its owner may do, or less, until its end.
+ * An API token, which gives a program all or some of its owner's permissions until the token expires.
  *
- * @param id the beginning of the secret's hash: enough to name it by, of no use to find it
- * @param hash SHA-256 of the secret, which nobody keeps
- * @param label what its owner calls it
- * @param limits what it is good for; empty for all that its owner may do
+ * @param id a prefix of the hash, which identifies the token without revealing the secret
+ * @param hash the SHA-256 hash of the secret; the secret itself is never stored
+ * @param label a name chosen by the owner
+ * @param limits the permissions that the token is restricted to; empty for all of the owner's permissions
  */
 public record AccessToken(
         String id,
@@ -33,7 +33,7 @@ public record AccessToken(
         Optional<Instant> end,
         List<Permission> limits) {
 
-    /** What every secret begins with, so that people and scanners know one when they see it. */
+    /** The prefix of every token secret, which lets people and secret scanners recognize a token. */
     public static final String PREFIX = "mq_";
 
     private static final int SECRET_BYTES = 32;
@@ -56,7 +56,7 @@ public record AccessToken(
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where there are more limits than can be kept */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the list of limits is too long to store */
     public static AccessToken of(
             String secret,
             String owner,

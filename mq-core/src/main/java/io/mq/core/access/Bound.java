@@ -5,9 +5,9 @@ import io.mq.core.error.Reason;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a {@link Quota} can limit. The names are stored. */
+/** The kinds of limit that a {@link Quota} can set. The constant names are stored and must not change. */
 public enum Bound {
-    /** With less than the minimum, a single message would wait for minutes. */
+    /** Byte rates have a minimum because a lower rate would delay a single message for minutes. */
     PUBLISH_BYTES("publishBytes", "bytes each second", 1_024),
     CONSUME_BYTES("consumeBytes", "bytes each second", 1_024),
     PUBLISH_MESSAGES("publishMessages", "messages each second", 1),
@@ -31,7 +31,7 @@ public enum Bound {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where the value is too small for this bound */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the value is below the minimum for this limit */
     public void requireValid(long value) {
         if (value < min) {
             throw BrokerException.of(
@@ -42,9 +42,9 @@ public enum Bound {
     }
 
     /**
-     * The refusal for a user who has reached this bound.
+     * Creates the error for a user who has reached this limit.
      *
-     * @param advice what the user can do without an administrator
+     * @param advice a remedy that the user can apply without an administrator
      */
     public BrokerException exceeded(long max, String advice) {
         return BrokerException.of(

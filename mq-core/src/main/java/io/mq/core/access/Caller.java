@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whoever makes a call, as far as rules ask.
+ * The user who makes a call, with the attributes that authorization needs.
  *
- * @param name empty for somebody who has not said who they are
- * @param limits of the token they came with; empty for none
+ * @param name empty for an anonymous caller
+ * @param limits the permissions that the caller's API token is restricted to; empty if unrestricted
  */
 public record Caller(String name, Set<String> roles, List<Permission> limits) {
 

@@ -2,7 +2,7 @@ package io.mq.core.access;
 
 import java.util.Locale;
 
-/** What somebody may do with a {@link Resource}. */
+/** An operation on a {@link Resource} that a rule can allow or deny. */
 public enum Operation {
     PUBLISH,
     CONSUME,
@@ -13,7 +13,6 @@ public enum Operation {
     SEEK,
     ADMINISTER;
 
-    /** As people write it. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -5,24 +5,24 @@ import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import java.text.Normalizer;
 
-/** Makes and checks the hashes that are kept of passwords. Both take tens of milliseconds, on purpose. */
+/** Hashes and verifies passwords with bcrypt. Both operations deliberately take tens of milliseconds. */
 public final class Passwords {
 
-    /** Two to the power of this are the rounds of bcrypt. */
+    /** The bcrypt cost factor: the base-2 logarithm of the number of rounds. */
     private static final int COST = 10;
 
-    /** Fits every text that people choose; bounds what an attacker can have hashed. */
+    /** Long enough for any realistic password, while limiting how much input an attacker can make the server hash. */
     public static final int CHARS_MAX = 1_000;
 
     private static final Version VERSION = Version.VERSION_2B;
 
-    /** Of a password that nobody has: checked where there is no user, who would be told apart by the time otherwise. */
+    /** A dummy hash that is checked for unknown users, so that response times do not reveal which users exist. */
     private static final String NOBODY = hash(new char[] {'\uFFFF'});
 
     private Passwords() {}
 
     public static String hash(char[] password) {
-        // bcrypt itself reads 72 bytes and no more.
+        // bcrypt reads only 72 bytes, so longer passwords are hashed with SHA-512 first.
         return BCrypt.with(VERSION, LongPasswordStrategies.hashSha512(VERSION)).hashToString(COST, composed(password));
     }
 
@@ -32,12 +32,12 @@ public final class Passwords {
                 .verified;
     }
 
-    /** Takes as long as {@link #matches} and finds nothing. */
+    /** Checks the password against a dummy hash, in order to take as long as {@link #matches}. */
     public static void matchNobody(char[] password) {
         boolean unused = matches(password, NOBODY);
     }
 
-    /** Keyboards compose the same letters in different ways. */
+    /** Normalizes to Unicode NFC, because keyboards encode the same accented letter in different ways. */
     private static char[] composed(char[] password) {
         return Normalizer.normalize(new String(password), Normalizer.Form.NFC).toCharArray();
     }

@@ -15,15 +15,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Operations on everything of a kind that has a name, or whose name begins with one. Its text is such as
- * {@code publish,describe topic:orders.*}, {@code all group:%u-*} or {@code describe cluster}.
+ * A set of operations on the resources that match a name or a name prefix. Examples of the text form are
+ * {@code publish,describe topic:orders.*}, {@code all group:%u-*} and {@code describe cluster}.
  *
- * @param pattern the name without the star; {@link #USER} in it stands for the user's own name
- * @param isPrefix whether names may go on behind it
+ * @param pattern the name or prefix without the trailing {@code *}; may contain the placeholder {@link #USER}
+ * @param isPrefix true if the pattern is a prefix, false if it is an exact name
  */
 public record Permission(Set<Operation> operations, Resource.Kind kind, String pattern, boolean isPrefix) {
 
-    /** In a pattern: the name of whoever the rule is applied to. */
+    /** A placeholder in a pattern that is replaced by the caller's user name. */
     public static final String USER = "%u";
 
     private static final String ALL = "all";
@@ -56,9 +56,9 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
     }
 
     /**
-     * @param operations their names; {@code all} for all that there are
-     * @param resource such as {@code topic:orders.*} or {@code cluster}
-     * @throws BrokerException {@link Reason#INVALID_FIELD}, whose text says what there is
+     * @param operations operation names, or {@code all} for every operation of the resource
+     * @param resource for example {@code topic:orders.*} or {@code cluster}
+     * @throws BrokerException {@link Reason#INVALID_FIELD}, with a message that lists the valid values
      */
     public static Permission of(Collection<String> operations, String resource) {
         int colon = resource.indexOf(':');
@@ -68,7 +68,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
                 colon < 0 ? "" : resource.substring(colon + 1));
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the text is not a valid permission */
     public static Permission parse(String text) {
         String[] words = text.strip().split("\\s+", -1);
         if (words.length != 2) {
@@ -111,7 +111,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
                 Map.of("field", field));
     }
 
-    /** The same, with a user's name where the pattern has {@link #USER}. */
+    /** Returns this permission with the placeholder {@link #USER} replaced by the given user name. */
     Permission forUser(String name) {
         return pattern.contains(USER) ? new Permission(operations, kind, pattern.replace(USER, name), isPrefix) : this;
     }
@@ -125,9 +125,9 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
     }
 
     /**
-     * What it is for, where that is one and has a name.
+     * Returns the single resource that this permission names.
      *
-     * @throws BrokerException {@link Reason#INVALID_FIELD}
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the pattern is a prefix or contains {@link #USER}
      */
     public Resource theOne() {
         if (isPrefix || pattern.contains(USER)) {
@@ -136,7 +136,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
         return new Resource(kind, pattern);
     }
 
-    /** What it is for, as it is written: {@code topic:orders.*}. */
+    /** Returns the resource pattern in text form, such as {@code topic:orders.*}. */
     public String resource() {
         return kind == Resource.Kind.CLUSTER ? kind.toString() : kind + ":" + pattern + (isPrefix ? STAR : "");
     }

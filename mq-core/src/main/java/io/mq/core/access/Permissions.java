@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What one caller may do: the rules that are about them, ready to be asked for each message. Immutable. */
+/** An immutable snapshot of the rules that apply to one caller, cheap enough to check for every message. */
 public final class Permissions {
 
     private final List<AccessRule> denying;
     private final List<AccessRule> allowing;
 
-    /** Empty for none. */
+    /** The permissions that the caller's API token is restricted to; empty if unrestricted. */
     private final List<Permission> limits;
 
     /**
-     * Why something is allowed or not.
+     * The result of an authorization check.
      *
-     * @param rule that decided; empty where none is about it, or the token is not good for it
+     * @param rule the deciding rule; empty if no rule matches, or if the token's limits exclude the operation
      */
     public record Decision(boolean isAllowed, Optional<AccessRule> rule) {}
 
-    /** @param rules about the caller, whose name stands where they have {@link Permission#USER} */
+    /** @param rules the caller's rules, with {@link Permission#USER} already replaced by the caller's name */
     Permissions(List<AccessRule> rules, List<Permission> limits) {
         List<AccessRule> denied = new ArrayList<>();
         List<AccessRule> allowed = new ArrayList<>();
@@ -39,18 +39,21 @@ public final class Permissions {
                 && isWithinLimits(operation, kind, name);
     }
 
-    /** Whether a rule denies it, as opposed to no rule allowing it. */
+    /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */
     public boolean deny(Operation operation, Kind kind, String name) {
         return denial(operation, kind, name) != null;
     }
 
-    /** Dead letters are copies of a topic's messages, so they inherit its denials unless a rule allows them by name. */
+    /**
+     * Returns the matching deny rule, or null. A dead-letter topic holds copies of another topic's messages, so it
+     * inherits that topic's deny rules unless a rule allows the dead-letter topic by its exact name.
+     */
     private AccessRule denial(Operation operation, Kind kind, String name) {
         AccessRule own = find(denying, operation, kind, name);
         if (own != null || kind != Kind.TOPIC || denying.isEmpty()) {
             return own;
         }
-        // The name has not been validated yet, so its length must bound the recursion.
+        // The name has not been validated yet, so check its length to bound the recursion.
         return Names.originOfDeadLetters(name)
                 .filter(origin -> origin.length() <= Names.CHARS_MAX)
                 .map(origin -> denial(operation, kind, origin))
@@ -65,7 +68,7 @@ public final class Permissions {
                         permission.pattern().equals(topic) && permission.covers(operation, Kind.TOPIC, topic));
     }
 
-    /** The topics that the caller may consume. */
+    /** Returns the topics that the caller may consume. */
     public TopicScope consumableTopics() {
         return new TopicScope(
                 consumed(allowing.stream().map(AccessRule::permission)),
@@ -86,7 +89,10 @@ public final class Permissions {
         return permission.pattern() + (permission.isPrefix() ? "*" : "");
     }
 
-    /** Whoever may do something with a resource may know that it is there. */
+    /**
+     * Returns whether the resource is visible to the caller. Any permission implies {@code describe}, unless a rule
+     * denies {@code describe}.
+     */
     public boolean allowSight(Kind kind, String name) {
         if (allow(Operation.DESCRIBE, kind, name)) {
             return true;
@@ -94,7 +100,8 @@ public final class Permissions {
         if (find(denying, Operation.DESCRIBE, kind, name) != null) {
             return false;
         }
-        // A rule that allows anything on a dead-letter topic by name also lifts an inherited denial of describe.
+        // A rule that allows any operation on a dead-letter topic by exact name also overrides an inherited denial of
+        // describe.
         boolean isHidden = deny(Operation.DESCRIBE, kind, name);
         for (Operation operation : kind.operations()) {
             if (allow(operation, kind, name) && (!isHidden || isAllowedByName(operation, name))) {
@@ -105,7 +112,9 @@ public final class Permissions {
     }
 
     /**
-     * Names among which one is allowed if any is. That of a prefix ends with a star, which no narrower rule can name.
+     * Returns sample names for testing whether an operation is allowed on at least one resource of this kind. The
+     * samples are the patterns of the allow rules and token limits. A prefix keeps its trailing {@code *}, so that no
+     * narrower rule can match the sample.
      */
     public List<String> examples(Kind kind) {
         return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())

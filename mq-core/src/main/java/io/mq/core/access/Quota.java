@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How much a user, or each user with a role, may use.
+ * The usage limits of a user, or of each user who has a role.
  *
- * @param bounds what is missing here is not limited
+ * @param bounds the maximum for each kind of limit; a missing key means unlimited
  */
 public record Quota(Subject subject, Map<Bound, Long> bounds) {
 
@@ -19,7 +19,7 @@ public record Quota(Subject subject, Map<Bound, Long> bounds) {
         bounds = Map.copyOf(bounds);
     }
 
-    /** Empty where this quota does not limit it. */
+    /** Returns the maximum, or empty if this quota does not set the given limit. */
     public OptionalLong max(Bound bound) {
         Long max = bounds.get(bound);
         return max == null ? OptionalLong.empty() : OptionalLong.of(max);
@@ -45,7 +45,10 @@ public record Quota(Subject subject, Map<Bound, Long> bounds) {
         return new Quota(new Subject(Subject.Kind.valueOf(fields.get(SUBJECT)), fields.get(NAME)), bounds);
     }
 
-    /** The more generous of both, each bound by itself: somebody has several roles to do more, not less. */
+    /**
+     * Combines two quotas by taking the more generous value of each limit, because an additional role should never
+     * restrict a user.
+     */
     Quota or(Quota other) {
         Map<Bound, Long> greater = new EnumMap<>(Bound.class);
         bounds.forEach((bound, max) -> other.max(bound).ifPresent(its -> greater.put(bound, Math.max(max, its))));

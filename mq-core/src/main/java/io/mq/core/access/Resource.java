@@ -5,15 +5,15 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a rule is about.
+ * A topic, a group or the cluster, as the target of an operation.
  *
- * @param name empty for the cluster, of which there is one
+ * @param name empty for the cluster
  */
 public record Resource(Kind kind, String name) {
 
     public static final Resource CLUSTER = new Resource(Kind.CLUSTER, "");
 
-    /** Kinds of resources, and what can be done with each. */
+    /** The kinds of resource, each with the operations that apply to it. */
     public enum Kind {
         TOPIC(
                 Operation.PUBLISH,
@@ -23,7 +23,7 @@ public record Resource(Kind kind, String name) {
                 Operation.ALTER,
                 Operation.DELETE),
         GROUP(Operation.CONSUME, Operation.DESCRIBE, Operation.DELETE, Operation.SEEK),
-        /** To alter it is to drain, remove and upgrade nodes; to administer it is to decide who may do what. */
+        /** {@code ALTER} covers draining, removing and upgrading nodes. {@code ADMINISTER} covers access control. */
         CLUSTER(Operation.DESCRIBE, Operation.ALTER, Operation.ADMINISTER);
 
         private final Set<Operation> operations;
@@ -36,7 +36,6 @@ public record Resource(Kind kind, String name) {
             return EnumSet.copyOf(operations);
         }
 
-        /** As people write it. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -51,7 +50,7 @@ public record Resource(Kind kind, String name) {
         return new Resource(Kind.GROUP, name);
     }
 
-    /** As people read it: {@code topic 'orders'}. */
+    /** Returns the form used in messages, such as {@code topic 'orders'}. */
     @Override
     public String toString() {
         return name.isEmpty() ? "the " + kind : "%s '%s'".formatted(kind, name);

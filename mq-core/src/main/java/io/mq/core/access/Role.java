@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The roles that are there from the start. Rules may allow more to each, or deny some of it; others are made by rules. */
+/**
+ * The built-in roles. Rules can extend or restrict a built-in role, and a rule for any other role name defines a custom
+ * role.
+ */
 public enum Role {
     ADMIN("all topic:*", "all group:*", "all cluster"),
     OPERATOR("describe,create,alter,delete topic:*", "describe,delete,seek group:*", "describe,alter cluster"),
@@ -29,7 +32,7 @@ public enum Role {
                 .findFirst();
     }
 
-    /** Its name, as users have it. */
+    /** Returns the role name as it appears in a user's roles. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

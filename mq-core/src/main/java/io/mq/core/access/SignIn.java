@@ -1,11 +1,11 @@
 package io.mq.core.access;
 
-/** Who has to say who they are. */
+/** The authentication mode of a node. */
 public enum SignIn {
-    /** Nobody, and everybody may do everything. */
+    /** Callers are not authenticated, and all operations are allowed. */
     OFF,
-    /** Whoever wants to, and is held to the rules then. The others may do everything. */
+    /** Callers who send credentials are subject to the rules. Anonymous callers have all permissions. */
     OPTIONAL,
-    /** Everybody. */
+    /** Every caller must authenticate. */
     REQUIRED
 }

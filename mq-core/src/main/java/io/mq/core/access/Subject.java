@@ -5,10 +5,10 @@ import io.mq.core.error.Reason;
 import java.text.Normalizer;
 import java.util.Map;
 
-/** Whom a rule is for: a user, or everybody who has a role. */
+/** The user or role that a rule or quota applies to. */
 public record Subject(Kind kind, String name) {
 
-    /** Enough for the whole subject of most certificates. */
+    /** Long enough for the full distinguished name of most certificates. */
     private static final int CHARS_MAX = 200;
 
     public enum Kind {
@@ -25,10 +25,11 @@ public record Subject(Kind kind, String name) {
     }
 
     /**
-     * The name of a user or a role in the form in which it is kept: however a keyboard composes its letters, it is the same.
+     * Validates a user or role name and returns it in Unicode NFC, so that different encodings of the same accented
+     * letter give the same name.
      *
-     * @param field the request's field, for the error's text
-     * @throws BrokerException {@link Reason#INVALID_NAME}
+     * @param field the name of the request field, for the error message
+     * @throws BrokerException {@link Reason#INVALID_NAME} if the name is not valid
      */
     public static String requireValidName(String field, String name) {
         String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
@@ -46,7 +47,7 @@ public record Subject(Kind kind, String name) {
         return composed;
     }
 
-    /** These have a meaning in rules and in lists of roles, or cannot be seen. */
+    /** Forbids invisible characters, and characters that have a special meaning in rules or role lists. */
     private static boolean isForbidden(int c) {
         return c == ','
                 || c == '*'
@@ -58,7 +59,7 @@ public record Subject(Kind kind, String name) {
                 || Character.getType(c) == Character.PARAGRAPH_SEPARATOR;
     }
 
-    /** As it is written in a rule: {@code user:alice}. */
+    /** Returns the form used in rules, such as {@code user:alice}. */
     @Override
     public String toString() {
         return (kind == Kind.USER ? "user:" : "role:") + name;

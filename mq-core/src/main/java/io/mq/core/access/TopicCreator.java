@@ -2,7 +2,10 @@ package io.mq.core.access;
 
 import java.util.Map;
 
-/** Who has created a topic. It counts against that user's quota and gives them no rights. */
+/**
+ * Records which user created a topic. The topic counts against that user's quota, but the user gains no permissions on
+ * it.
+ */
 public record TopicCreator(String topic, String user) {
 
     private static final String USER = "user";

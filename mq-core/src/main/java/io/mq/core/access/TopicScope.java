@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The topics that a caller could consume at one moment, including topics that did not exist yet. Each entry is a name, or a
- * prefix that ends with a star.
+ * A snapshot of the topics that a caller may consume, as patterns, so it also covers topics that are created later.
+ * Each pattern is a name, or a prefix followed by {@code *}.
  *
- * @param limits of the caller's token
+ * @param limits the patterns that the caller's API token is restricted to
  */
 public record TopicScope(List<String> allowed, List<String> denied, List<String> limits) {
 

@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Somebody that mq knows.
+ * A user account that is stored in mq.
  *
- * @param passwordHash of {@link Passwords}; empty for one who comes with a certificate or a token alone
- * @param origin of the command that has made an administrator from outside, so that it does so once; empty for others
+ * @param passwordHash created by {@link Passwords}; empty for a user who signs in only with a certificate or token
+ * @param origin for an administrator created by {@code mq secure}, the id of that run, which ensures that each run is
+ *     applied only once; empty for other users
  */
 public record User(String name, Optional<String> passwordHash, Set<String> roles, String origin) {
 
@@ -33,7 +34,7 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
                 .with(AccessEntry.of(Type.USER, name, Map.of(ORIGIN, origin)));
     }
 
-    /** An entry with nothing but what is given. */
+    /** Creates a partial entry that contains only the given fields. */
     public static AccessEntry change(String name, Optional<String> passwordHash, Optional<Set<String>> roles) {
         Map<String, String> fields = new HashMap<>();
         passwordHash.ifPresent(hash -> fields.put(PASSWORD, hash));
@@ -50,7 +51,7 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
                 entry.fields().getOrDefault(ORIGIN, ""));
     }
 
-    /** Without the hash, which is for nobody's eyes. */
+    /** Omits the password hash, which must not appear in logs. */
     @Override
     public String toString() {
         return "user %s %s".formatted(name, new TreeSet<>(roles));

@@ -1,2 +1,5 @@
-/** Who may do what: users, tokens and rules, and how they are told from each other. Decides, and changes nothing. */
+/**
+ * The access control model: users, tokens, rules and quotas, and the evaluation of permissions. This package makes
+ * decisions; {@code io.mq.core.session} enforces them.
+ */
 package io.mq.core.access;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Who may come in: {@code mq.access.…}. */
+/** Authentication and audit settings ({@code mq.access.*}). */
 public final class AccessSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Access");
@@ -20,7 +20,7 @@ public final class AccessSettings {
                     + " then; everybody.",
             text -> SignIn.valueOf(oneOf(text, "off", "optional", "required")));
 
-    /** Named as in {@code io.mq.core.session.CertificateUsers}. */
+    /** The parsed value is the name of a constant of {@code io.mq.core.session.CertificateUsers}. */
     public static final Setting<String> CERTIFICATE_USER = GROUP.add(
             "mq.access.certificate-user",
             "name",

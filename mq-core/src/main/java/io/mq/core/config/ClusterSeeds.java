@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a node looks for its cluster.
+ * The seed addresses through which a node discovers its cluster.
  *
- * @param addresses of nodes, none twice; empty where there is a name, or nothing is said
- * @param name that the DNS has the addresses of all nodes for, and the port of each of them
+ * @param addresses distinct node addresses; empty if a DNS name is used or no seeds are configured
+ * @param name a DNS name that resolves to the addresses of all nodes, with the port that all of them use
  */
 public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> name) {
 
     private static final String DNS = "dns:";
 
-    /** The port behind it is used too. */
+    /** One below the highest port, because a node also uses the next port for Raft. */
     private static final int PORT_MAX = 65_534;
 
     public static ClusterSeeds of(List<HostAndPort> addresses) {
         return new ClusterSeeds(addresses.stream().distinct().toList(), Optional.empty());
     }
 
-    /** @throws IllegalArgumentException saying what is wrong with the text */
+    /** @throws IllegalArgumentException if the text is invalid */
     static ClusterSeeds parse(String text) {
         List<String> parts = Stream.of(text.split(","))
                 .map(String::strip)
@@ -39,7 +39,7 @@ public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> na
         return new ClusterSeeds(List.of(), Optional.of(name));
     }
 
-    /** The address of a node, as the others reach it. */
+    /** Parses the cluster address of a node, which needs an explicit host and port. */
     static HostAndPort node(String text) {
         HostAndPort address = SocketAddresses.parse(text);
         Parsers.require(!address.host().isEmpty(), "has no host; name the one that the other nodes reach");

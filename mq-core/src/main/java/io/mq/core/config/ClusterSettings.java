@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How a node finds its cluster and what its part in it is: {@code mq.cluster.…}. */
+/** Settings for cluster discovery, replication and TLS between nodes ({@code mq.cluster.*}). */
 public final class ClusterSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Cluster");

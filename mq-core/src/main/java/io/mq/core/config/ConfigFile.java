@@ -19,18 +19,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A file of settings, as Java properties: what {@link NodeSettings#CONFIG} names, or what a data directory has. */
+/**
+ * Reads and validates a settings file in Java properties format. This is either the file that
+ * {@link NodeSettings#CONFIG} names or the settings file in a data directory.
+ */
 public final class ConfigFile {
 
-    /** What editors and web pages leave around words, beside what Java takes for white space. */
+    /**
+     * Matches leading and trailing whitespace, including the Unicode spaces and invisible characters that come with
+     * text pasted from web pages.
+     */
     private static final Pattern BLANKS_AROUND = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
-    /** Quotes around a value keep what looks like one. */
+    /**
+     * Matches a value with a trailing comment, which the properties format does not support. A {@code #} inside a
+     * quoted value is allowed.
+     */
     private static final Pattern COMMENT_BEHIND = Pattern.compile("(\"[^\"]*\"|'[^']*'|[^\"'].*?)\\s#.*");
 
-    /** Keys of the settings by which the file is found. */
+    /** The keys of the settings that locate this file, and therefore cannot be set in it. */
     private final Set<String> leading;
 
     private final Map<String, String> values = new HashMap<>();
@@ -41,8 +50,8 @@ public final class ConfigFile {
     }
 
     /**
-     * @param leading those by which the file is found, which cannot be set in it
-     * @throws StartupException where the file cannot be read, or naming everything in it that cannot be meant so
+     * @param leading the settings that locate the file, and therefore cannot be set in it
+     * @throws StartupException if the file is unreadable or has invalid entries; the message lists all of them
      */
     static Map<String, String> read(Path path, Setting<?>... leading) {
         ConfigFile file = new ConfigFile(leading);
@@ -65,7 +74,7 @@ public final class ConfigFile {
         return file.values;
     }
 
-    /** The same of a file in a folder that need not be there. Where it is, the file has to be there, too. */
+    /** Like {@link #read}, for a file in an optional directory. If the directory exists, the file must exist too. */
     static Map<String, String> readBelow(Path folder, String name, Setting<?>... leading) {
         return Files.exists(folder) ? read(folder.resolve(name), leading) : Map.of();
     }
@@ -116,7 +125,10 @@ public final class ConfigFile {
         }
     }
 
-    /** Another program's keys may stand in the same file, and have a name of that program in front. */
+    /**
+     * Returns whether an unknown key is probably a mistyped mq key. Other keys are ignored, because the file may be
+     * shared with other programs.
+     */
     private static boolean isMeantForMq(String key) {
         return key.toLowerCase(Locale.ROOT).startsWith("mq") || Settings.isKey(Configuration.PREFIX + key);
     }

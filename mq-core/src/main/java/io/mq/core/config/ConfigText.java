@@ -6,7 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Makes text of a file that some editor has saved. */
+/** Decodes a configuration file, detecting the character encoding that the editor used. */
 public final class ConfigText {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -14,8 +14,8 @@ public final class ConfigText {
     private ConfigText() {}
 
     /**
-     * UTF-16 is known by its mark or by the zeros that it has beside each letter. Everything else is UTF-8, but for lines
-     * that are not: they are Latin-1, in which Java properties are written by definition.
+     * Detects UTF-16 by its byte order mark or by a zero byte in the first character. Other files are decoded as UTF-8.
+     * A line that is not valid UTF-8 is decoded as Latin-1, the traditional encoding of Java properties.
      */
     public static String decode(byte[] bytes) {
         Charset charset = charset(bytes);

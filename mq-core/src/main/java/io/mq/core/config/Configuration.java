@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The value of every {@link Settings setting}, checked. Immutable. */
+/** The validated value of every {@link Settings setting}. Immutable. */
 public final class Configuration {
 
-    /** Every key of mq starts with this; such a key that is not known is a mistake. */
+    /** The prefix of every mq key. An unknown key with this prefix is an error. */
     public static final String PREFIX = "mq.";
 
     private final Map<Setting<?>, Object> values;
@@ -28,9 +28,9 @@ public final class Configuration {
     /**
      * Reads all settings.
      *
-     * @param names the keys that the sources mention, to find those that mq does not know; keys of others are ignored
-     * @param source the text for a key, or for another name that stands in a value
-     * @throws StartupException naming every key that is unknown or has a bad value
+     * @param names the keys present in the sources, used to detect unknown mq keys; unrelated keys are ignored
+     * @param source looks up the text of a key, or of a name that a value refers to as <code>${NAME}</code>
+     * @throws StartupException listing every key that is unknown or has an invalid value
      */
     public static Configuration read(Iterable<String> names, Function<String, Optional<String>> source) {
         List<String> complaints = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class Configuration {
         return new Configuration(values, given);
     }
 
-    @SuppressWarnings("unchecked") // Only what the setting's own parser made is stored under it.
+    @SuppressWarnings("unchecked") // Each value comes from the parser of its own setting.
     public <T> T get(Setting<T> setting) {
         Object value = values.get(setting);
         if (value == null) {
@@ -68,7 +68,7 @@ public final class Configuration {
         return (T) value;
     }
 
-    /** Whether a source gave a value, as opposed to the default being used. */
+    /** Returns true if the setting was configured explicitly, and false if it has its default. */
     public boolean isGiven(Setting<?> setting) {
         return given.contains(setting);
     }

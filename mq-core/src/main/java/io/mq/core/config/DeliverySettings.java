@@ -2,7 +2,7 @@ package io.mq.core.config;
 
 import java.time.Duration;
 
-/** How consumers are served: {@code mq.delivery.…} and {@code mq.queues.…}. */
+/** Settings for delivery to consumers ({@code mq.delivery.*} and {@code mq.queues.*}). */
 public final class DeliverySettings {
 
     static final SettingGroup GROUP = new SettingGroup("Delivery");

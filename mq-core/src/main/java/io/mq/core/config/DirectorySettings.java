@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Settings that a data directory brings along, in {@code security/mq.properties}: what {@code mq secure} has written. All
- * others are stronger.
+ * Reads the settings that {@code mq secure} writes to {@code security/mq.properties} in the data directory. Every other
+ * configuration source takes precedence over this file.
  */
 final class DirectorySettings {
 
@@ -20,9 +20,9 @@ final class DirectorySettings {
     private DirectorySettings() {}
 
     /**
-     * @param given the text for a name, from everywhere else; {@code mq.data-dir} has to be among them
-     * @return by key; relative paths start at the file's own folder
-     * @throws StartupException where there is such a folder, and the file in it cannot be used
+     * @param given looks up a name in all other configuration sources, which also determine {@code mq.data-dir}
+     * @return the values by key, with relative paths resolved against the file's directory
+     * @throws StartupException if the {@code security} directory exists but its settings file is missing or invalid
      */
     static Map<String, String> read(Function<String, Optional<String>> given) {
         Optional<Path> directory = dataDirectory(given);
@@ -43,7 +43,9 @@ final class DirectorySettings {
         return values;
     }
 
-    /** Empty where the text for it is bad, which whoever reads all settings says. */
+    /**
+     * Returns the data directory, or empty if the setting is invalid. {@link Configuration#read} reports that error.
+     */
     private static Optional<Path> dataDirectory(Function<String, Optional<String>> given) {
         Setting<Path> setting = NodeSettings.DATA_DIR;
         try {

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 
-/** Time spans as people write them: {@code 250ms}, {@code 10s}, {@code 5m}, {@code 2h}, {@code 7d}. */
+/** Parses and formats durations such as {@code 250ms}, {@code 10s}, {@code 5m}, {@code 2h} and {@code 7d}. */
 public final class DurationText {
 
     private static final Map<String, Duration> UNITS = Map.of(
@@ -17,7 +17,7 @@ public final class DurationText {
 
     private DurationText() {}
 
-    /** @throws IllegalArgumentException saying what is wrong with the text */
+    /** @throws IllegalArgumentException if the text is not a valid duration */
     public static Duration parse(String text) {
         Matcher quantity = Parsers.quantity(text, "is no time span such as 250ms, 10s, 5m, 2h or 7d");
         Duration unit = UNITS.get(quantity.group(2).toLowerCase(Locale.ROOT));
@@ -31,7 +31,7 @@ public final class DurationText {
         }
     }
 
-    /** A span as {@link #parse} takes it, with the largest unit that needs no fraction; in whole milliseconds. */
+    /** Formats a duration, truncated to milliseconds, in the largest unit that gives a whole number. */
     public static String format(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 1000 != 0) {

@@ -3,7 +3,7 @@ package io.mq.core.config;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What keeps stored messages from whoever has the disk: {@code mq.encryption.…}. */
+/** Settings for encryption at rest ({@code mq.encryption.*}). */
 public final class EncryptionSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Encryption");
@@ -14,7 +14,7 @@ public final class EncryptionSettings {
             "The master key, under which everything is encrypted that is stored from then on. Without it the data cannot be"
                     + " read, ever. Further lines are former keys, or 'spare KEY' for shredding a topic.");
 
-    /** Not parsed here: a complaint about it would show it. */
+    /** The key is not validated here, because configuration error messages include the value. */
     public static final Setting<String> MASTER_KEY = GROUP.add(
             "mq.encryption.master-key",
             "key",

@@ -2,7 +2,7 @@ package io.mq.core.config;
 
 import java.time.Duration;
 
-/** How gRPC connections are treated: {@code mq.grpc.…}. */
+/** Limits and timeouts of gRPC connections ({@code mq.grpc.*}). */
 public final class GrpcSettings {
 
     static final SettingGroup GROUP = new SettingGroup("gRPC connections");
@@ -27,7 +27,7 @@ public final class GrpcSettings {
             SettingGroup.DAY,
             "How often a consumer (Consume) hears from the server when there is nothing else to send.");
 
-    /** Its least is grpc-java's, which silently takes anything below for it. */
+    /** The minimum is 10 s because grpc-java silently raises any lower keepalive time to that value. */
     public static final Setting<Duration> KEEPALIVE_TIME = GROUP.duration(
             "mq.grpc.keepalive-time",
             "10s",

@@ -5,7 +5,7 @@ import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Whose tokens of a single sign-on are taken: {@code mq.access.jwt.…}. */
+/** Settings for accepting JWTs from a single sign-on provider ({@code mq.access.jwt.*}). */
 public final class JwtSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Sign-in by JWT");
@@ -14,7 +14,7 @@ public final class JwtSettings {
     private static final Pattern PRIVATE_URL =
             Pattern.compile("(?i)https://.+|http://(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?(/.*)?");
 
-    /** A file is a URI, too. */
+    /** A file path is returned as a {@code file:} URI. */
     public static final Setting<Optional<URI>> KEYS = GROUP.add(
             "mq.access.jwt.keys",
             "path or URL",

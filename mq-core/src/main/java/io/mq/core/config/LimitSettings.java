@@ -2,12 +2,15 @@ package io.mq.core.config;
 
 import io.mq.core.message.Names;
 
-/** The most that clients may send and keep: {@code mq.limits.…}. */
+/** Limits on what clients can send and create ({@code mq.limits.*}). */
 public final class LimitSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Limits");
 
-    /** What is stored may be as large as that, whatever this node's setting is: another node or time had another one. */
+    /**
+     * The upper bound of {@link #MESSAGE_BYTES_MAX}. A stored message can be this large regardless of the current
+     * setting, because it may have been accepted by another node or under an earlier configuration.
+     */
     public static final long MESSAGE_BYTES_LARGEST = 128 * SettingGroup.MIB;
 
     public static final Setting<Long> MESSAGE_BYTES_MAX = GROUP.bytes(

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** What every node is told: where it listens, where its data is. */
+/** The basic settings of a node, such as its listen addresses and data directory. */
 public final class NodeSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Node");

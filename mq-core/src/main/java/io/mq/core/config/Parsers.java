@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes values of what people write, within bounds. */
+/** Parsers that convert the text of a setting to a value and check its range. */
 final class Parsers {
 
     static final String FOREVER = "forever";
@@ -30,7 +30,7 @@ final class Parsers {
         };
     }
 
-    /** One of these whole numbers. */
+    /** Returns a parser that accepts only the given integers. */
     static Function<String, Integer> oneOf(Integer... values) {
         return text -> {
             Integer value = integer(0, Integer.MAX_VALUE).apply(text);
@@ -39,12 +39,12 @@ final class Parsers {
         };
     }
 
-    /** Bytes as {@code 1024}, {@code 64KiB}, {@code 8MiB}, {@code 1GiB}. */
+    /** Returns a parser for sizes such as {@code 1024}, {@code 64KiB}, {@code 8MiB} and {@code 1GiB}. */
     static Function<String, Long> bytes(long min, long max) {
         return text -> within(parseBytes(text), min, max);
     }
 
-    /** Like {@link #bytes}, or {@value #UNLIMITED}, which is {@link Long#MAX_VALUE}. */
+    /** Like {@link #bytes}, but also parses {@value #UNLIMITED} as {@link Long#MAX_VALUE}. */
     static Function<String, Long> bytesOrUnlimited(long min) {
         return text -> text.equals(UNLIMITED) ? Long.MAX_VALUE : within(parseBytes(text), min, Long.MAX_VALUE);
     }
@@ -60,12 +60,12 @@ final class Parsers {
         }
     }
 
-    /** A time span as {@code 250ms}, {@code 10s}, {@code 5m}, {@code 2h}, {@code 7d}. */
+    /** Returns a parser for durations such as {@code 250ms}, {@code 10s}, {@code 5m}, {@code 2h} and {@code 7d}. */
     static Function<String, Duration> duration(Duration min, Duration max) {
         return text -> parseDuration(text, min, max);
     }
 
-    /** Like {@link #duration}, or {@value #FOREVER}. */
+    /** Like {@link #duration}, but also accepts {@value #FOREVER}. */
     static Function<String, Duration> durationOrForever(Duration min, Duration forever) {
         return text -> text.equals(FOREVER) ? forever : parseDuration(text, min, forever);
     }
@@ -90,7 +90,7 @@ final class Parsers {
         }
     }
 
-    /** A number, and then the letters of its unit. */
+    /** Splits the text into a number (group 1) and a unit (group 2). */
     static Matcher quantity(String text, String complaint) {
         Matcher matcher = QUANTITY.matcher(text);
         require(matcher.matches(), complaint);

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Where a process has its settings from: system properties, then the environment, then the file that {@code mq.config}
- * names, and last what the data directory {@link DirectorySettings brings along}. The order, and the names in the
- * environment, are MicroProfile Config's.
+ * Reads the configuration of this process. In order of precedence, the sources are system properties, environment
+ * variables, the file that {@code mq.config} names, and the {@linkplain DirectorySettings data directory}. The order
+ * and the environment variable names follow MicroProfile Config.
  */
 public final class ProcessSource {
 
@@ -27,22 +27,22 @@ public final class ProcessSource {
         this.environment = environment;
     }
 
-    /** @throws StartupException naming every key that is unknown or has a bad value, or the file that is not readable */
+    /** @throws StartupException if a key is unknown, a value is invalid, or the settings file is unreadable */
     public static Configuration read() {
         return read(List.of(), name -> Optional.empty());
     }
 
     /**
-     * Like {@link #read()}, with others to ask where the process itself gives no value.
+     * Like {@link #read()}, with an additional source that ranks between the settings file and the data directory.
      *
-     * @param names that the others mention
-     * @param others the text for a name
+     * @param names the keys present in the additional source
+     * @param others looks up a name in the additional source
      */
     public static Configuration read(Iterable<String> names, Function<String, Optional<String>> others) {
         return new ProcessSource(System.getProperties(), System.getenv()).configuration(names, others);
     }
 
-    /** All that is in the file that the process's system properties or environment name; empty where they name none. */
+    /** Returns all entries of the file that {@code mq.config} names, or an empty map if that setting is not given. */
     public static Map<String, String> file() {
         return new ProcessSource(System.getProperties(), System.getenv()).readFile();
     }
@@ -70,7 +70,10 @@ public final class ProcessSource {
         }
     }
 
-    /** An empty variable counts as none: what starts containers and services cannot always leave it out. */
+    /**
+     * Looks up a system property or environment variable. A blank variable counts as unset, because container and
+     * service managers cannot always omit a variable.
+     */
     private Optional<String> find(String name) {
         String underscored = name.replaceAll("[^A-Za-z0-9]", "_");
         return Optional.ofNullable(properties.getProperty(name))

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where a request comes from and which URL its client used, as far as {@link TrustedProxies} report it in
- * {@code Forwarded} (RFC 7239) or {@code X-Forwarded-*}. Malformed values are ignored.
+ * The client address and external URL of a request, as reported by {@link TrustedProxies} in the {@code Forwarded} (RFC
+ * 7239) or {@code X-Forwarded-*} headers. Malformed values are ignored.
  *
- * @param address of the client, without a port
+ * @param address the client's address, without a port
  * @param host may include a port
- * @param prefix the path that the proxies removed, such as {@code /mq}; empty for none
+ * @param prefix the path prefix that the proxies removed, such as {@code /mq}, or empty
  */
 public record RequestOrigin(
         String address, Optional<String> scheme, Optional<String> host, Optional<String> port, String prefix) {
@@ -28,14 +28,14 @@ public record RequestOrigin(
     private static final Pattern PORT = Pattern.compile("[1-9]\\d{0,4}");
     private static final Pattern HOST = Pattern.compile("([\\w.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:\\d{1,5})?");
 
-    /** Safe in a URL, in HTML and in YAML without escaping. */
+    /** Accepts only path prefixes that are safe in a URL, in HTML and in YAML without escaping. */
     private static final Pattern PREFIX = Pattern.compile("(/[\\w.~@+-]([\\w.~@+-]|%\\p{XDigit}{2}){0,99}){1,16}/?");
 
     private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::[^:]*)?|([^:]*):[^:]*");
 
     /**
-     * @param peer the address at the other end of the connection
-     * @param headers all values of a header, by its name in lower case
+     * @param peer the remote address of the connection
+     * @param headers returns all values of a header, given its lower-case name
      */
     public static RequestOrigin of(TrustedProxies proxies, String peer, Function<String, List<String>> headers) {
         if (!proxies.contains(peer)) {
@@ -55,8 +55,8 @@ public record RequestOrigin(
                 values.apply("x-forwarded-for").stream()
                         .map(node -> Map.of("for", node))
                         .toList());
-        // A proxy that writes one of the two headers passes the other on as the client wrote it. If they differ,
-        // there is no telling which one is forged.
+        // A proxy that sets only Forwarded or only X-Forwarded-For passes the client's copy of the other header
+        // through. If the two disagree, either could be forged, so the peer address is used.
         List<String> clients = Stream.of(standard, legacy)
                 .filter(hop -> hop.containsKey("for"))
                 .map(hop -> address(hop).orElse(peer))
@@ -74,7 +74,10 @@ public record RequestOrigin(
                         .collect(Collectors.joining()));
     }
 
-    /** Each proxy appends its own peer, so everything left of the last untrusted address may be forged. */
+    /**
+     * Returns the rightmost hop that is not a trusted proxy. Each proxy appends the address of its peer, so any entry
+     * further left may be forged.
+     */
     private static Map<String, String> clientHop(TrustedProxies proxies, List<Map<String, String>> hops) {
         int last = hops.size() - 1;
         while (last > 0 && address(hops.get(last)).filter(proxies::contains).isPresent()) {
@@ -83,7 +86,10 @@ public record RequestOrigin(
         return last < 0 ? Map.of() : hops.get(last);
     }
 
-    /** No valid value contains a comma or a semicolon, so a quote that a client leaves open hides no later hop. */
+    /**
+     * Parses one {@code Forwarded} element. Splitting ignores quotes, so a client cannot hide later hops with an
+     * unclosed quote. No valid value contains a comma or a semicolon.
+     */
     private static Map<String, String> parameters(String element) {
         Map<String, String> parameters = new HashMap<>();
         for (String pair : element.split(";", -1)) {
@@ -111,7 +117,7 @@ public record RequestOrigin(
                 .findFirst();
     }
 
-    /** The URL by which the client reaches what this node serves at {@code local}. */
+    /** Translates a URL on this node to the URL that the client must use to reach it through the proxies. */
     public String external(URI local) {
         String usedScheme = scheme.orElse(local.getScheme());
         String authority = host.orElse(local.getRawAuthority());
@@ -119,7 +125,7 @@ public record RequestOrigin(
             boolean isDefault = port.get().equals(usedScheme.equals("https") ? "443" : "80");
             authority = authority.replaceFirst(":\\d+$", "") + (isDefault ? "" : ":" + port.get());
         } else if (host.isEmpty() && scheme.isPresent()) {
-            // The servlet container adds port 80 to a Host header without one.
+            // The servlet container adds port 80 if the Host header has no port.
             authority = authority.replaceFirst(":80$", "");
         }
         return usedScheme + "://" + authority + prefix + local.getRawPath();

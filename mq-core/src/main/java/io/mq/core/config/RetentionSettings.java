@@ -3,7 +3,10 @@ package io.mq.core.config;
 import io.mq.core.message.TopicConfig;
 import java.time.Duration;
 
-/** How long things are kept: {@code mq.topic.…}, {@code mq.retention.…} and {@code mq.producers.…}. */
+/**
+ * Settings for message retention and producer expiry ({@code mq.topic.*}, {@code mq.retention.*} and
+ * {@code mq.producers.*}).
+ */
 public final class RetentionSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Retention");

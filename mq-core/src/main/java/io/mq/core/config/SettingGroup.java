@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Settings that belong together. What declares a setting here registers it, and with it its option, its environment
- * variable and its line in {@code --help}.
+ * A group of related settings. Declaring a setting through a group also gives the setting a command-line option, an
+ * environment variable and an entry in {@code --help}.
  */
 final class SettingGroup {
 
@@ -23,7 +23,7 @@ final class SettingGroup {
     private final String title;
     private final List<Setting<?>> settings = new ArrayList<>();
 
-    /** @param title what people read above the group */
+    /** @param title the heading of the group in {@code --help} */
     SettingGroup(String title) {
         this.title = title;
     }
@@ -32,12 +32,12 @@ final class SettingGroup {
         return title;
     }
 
-    /** In the order of their declaration. */
+    /** Returns the settings in declaration order. */
     List<Setting<?>> settings() {
         return Collections.unmodifiableList(settings);
     }
 
-    /** The parameters are those of {@link Setting}. */
+    /** Declares a setting. See {@link Setting} for the parameters. */
     <T> Setting<T> add(
             String key, String type, String defaultText, String bounds, String meaning, Function<String, T> parser) {
         Setting<T> setting = new Setting<>(key, type, defaultText, bounds, meaning, parser);
@@ -55,7 +55,7 @@ final class SettingGroup {
                 SocketAddresses::parse);
     }
 
-    /** A file that need not be given. */
+    /** Declares a setting for an optional file path. */
     Setting<Optional<Path>> file(String key, String bounds, String meaning) {
         return add(
                 key,

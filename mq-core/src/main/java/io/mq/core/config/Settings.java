@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Every key that mq knows, in the order of the documentation. */
+/** The registry of all mq settings, in documentation order. */
 public final class Settings {
 
     static final List<SettingGroup> GROUPS = List.of(
@@ -36,9 +36,9 @@ public final class Settings {
     }
 
     /**
-     * For a launcher that sees this class through a class loader of its own, and so none of its types.
+     * Describes all settings using only JDK types, because the launcher loads this class in a separate class loader.
      *
-     * @return of each setting its key, its option, and what {@code --help} says of it: group, type, meaning and default
+     * @return one map per setting, with its key, option, group, type, meaning and default
      */
     public static List<Map<String, String>> options() {
         return GROUPS.stream()
@@ -57,14 +57,14 @@ public final class Settings {
         return KEYS.contains(name);
     }
 
-    /** What is to be said of a key that is none. */
+    /** Returns the error message for an unknown key, suggesting a similar key if there is one. */
     static String unknownKey(String name) {
         return "unknown key " + name + nearest(name, KEYS, name.length() / 2).orElse("");
     }
 
     /**
-     * What is to be said of a system property or an environment variable that is nearly one of mq's. Further names
-     * {@code MQ_…} may be others': Kubernetes makes some for a service {@code mq}.
+     * Returns an error message if a system property or environment variable looks like a mistyped mq setting. Other
+     * {@code MQ_*} variables are ignored, because Kubernetes defines some for a service named {@code mq}.
      */
     static Optional<String> mistake(String name) {
         if (name.startsWith(Configuration.PREFIX)) {

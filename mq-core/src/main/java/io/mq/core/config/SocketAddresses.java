@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads {@code host:port}, with brackets around an IPv6 host. */
+/** Parses {@code host:port} addresses. An IPv6 host is enclosed in brackets. */
 public final class SocketAddresses {
 
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[([0-9a-fA-F:.%]+)]|([^:\\[\\]\\s]*)):(\\d{1,5})");
@@ -17,15 +17,15 @@ public final class SocketAddresses {
 
     private SocketAddresses() {}
 
-    /** @param host a name or an address without brackets; empty for all interfaces */
+    /** @param host a host name or an IP address without brackets; empty for all interfaces */
     public record HostAndPort(String host, int port) {
 
-        /** Looks a name up; one that nobody knows gives an unresolved address. */
+        /** Resolves the host. Returns an unresolved address if the lookup fails. */
         public InetSocketAddress toSocketAddress() {
             return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
         }
 
-        /** Whether only this machine reaches it; a name that nobody knows is reached by none. */
+        /** Returns whether the host resolves to a loopback address. Returns false if the lookup fails. */
         public boolean isLoopback() {
             try {
                 return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
@@ -35,9 +35,9 @@ public final class SocketAddresses {
         }
 
         /**
-         * Listens there for a moment.
+         * Checks that the address is available by briefly binding to it.
          *
-         * @throws IOException where that is not possible
+         * @throws IOException if the address cannot be bound
          */
         public void requireFree() throws IOException {
             try (ServerSocket socket = new ServerSocket()) {
@@ -52,22 +52,22 @@ public final class SocketAddresses {
         }
     }
 
-    /** Whether a host is an IP address; else it is a name. */
+    /** Returns true if the host is an IP address literal, and false if it is a name. */
     public static boolean isAddress(String host) {
         return host.contains(":") || host.matches("[0-9.]+");
     }
 
     /**
-     * Puts the address of a host in the place of its name.
+     * Parses an address and replaces its host name with the resolved IP address.
      *
-     * @throws UnknownHostException where nobody knows it
+     * @throws UnknownHostException if the host cannot be resolved
      */
     public static HostAndPort resolved(String text) throws UnknownHostException {
         HostAndPort given = parse(text);
         return new HostAndPort(InetAddress.getByName(given.host()).getHostAddress(), given.port());
     }
 
-    /** @throws IllegalArgumentException saying what is wrong with the text */
+    /** @throws IllegalArgumentException if the text is not a valid address */
     static HostAndPort parse(String text) {
         Matcher matcher = ADDRESS.matcher(text);
         Parsers.require(matcher.matches(), "is not of the form host:port, such as 127.0.0.1:50051 or [::1]:50051");

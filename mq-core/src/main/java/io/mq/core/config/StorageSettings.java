@@ -2,7 +2,7 @@ package io.mq.core.config;
 
 import java.time.Duration;
 
-/** How messages are kept on the disk: {@code mq.journal.…}, {@code mq.storage.…} and {@code mq.checkpoint.…}. */
+/** Storage settings ({@code mq.journal.*}, {@code mq.storage.*} and {@code mq.checkpoint.*}). */
 public final class StorageSettings {
 
     static final SettingGroup GROUP = new SettingGroup("Storage");

@@ -3,7 +3,7 @@ package io.mq.core.config;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How clients are sure of a node, and it of them: {@code mq.tls.…}. */
+/** Settings for TLS between clients and a node ({@code mq.tls.*}). */
 public final class TlsSettings {
 
     static final SettingGroup GROUP = new SettingGroup("TLS for clients");

@@ -3,13 +3,13 @@ package io.mq.core.config;
 import java.util.List;
 import java.util.Locale;
 
-/** The steps by which a running cluster comes to TLS between its nodes. Nodes that are one step apart understand each other. */
+/** The stages for enabling TLS between nodes with rolling restarts. Nodes in adjacent stages can communicate. */
 public enum TlsStage {
-    /** The node takes connections with and without TLS, and opens its own without. */
+    /** The node accepts both TLS and plaintext connections, and connects with plaintext. */
     ACCEPT,
-    /** It takes both, and opens its own with TLS. */
+    /** The node accepts both TLS and plaintext connections, and connects with TLS. */
     DIAL,
-    /** It speaks nothing but TLS. */
+    /** The node uses only TLS. */
     REQUIRE;
 
     public boolean dialsTls() {

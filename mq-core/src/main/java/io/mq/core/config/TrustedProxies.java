@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The addresses of the proxies whose forwarding headers this node believes. */
+/** The addresses of the reverse proxies whose forwarding headers this node trusts. */
 public record TrustedProxies(List<Range> ranges) {
 
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
@@ -48,7 +48,9 @@ public record TrustedProxies(List<Range> ranges) {
         return new Range(network, Integer.parseInt(parts[1]));
     }
 
-    /** Empty unless the text is an IP address. Never asks DNS, because clients choose the text. */
+    /**
+     * Parses an IP address literal, or returns empty. Never performs a DNS lookup, because clients control the text.
+     */
     public static Optional<InetAddress> literal(String text) {
         try {
             if (IPV4.matcher(text).matches()) {
@@ -62,7 +64,7 @@ public record TrustedProxies(List<Range> ranges) {
         }
     }
 
-    /** @param address as {@link InetAddress#getHostAddress} writes it, perhaps with an IPv6 zone */
+    /** @param address in the format of {@link InetAddress#getHostAddress}, optionally with an IPv6 zone */
     public boolean contains(String address) {
         return !ranges.isEmpty()
                 && literal(address.replaceFirst("%.*", ""))

@@ -6,17 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What people write where a value is wanted: between quotes, with spaces around it, or naming other values.
+ * Preprocesses the text of a setting by removing surrounding whitespace and quotes, and by expanding references.
  *
- * <p>{@code ${NAME}} is the value of another setting, of a system property or of an environment variable, and
- * {@code ${NAME:text}} the text where there is none, as in MicroProfile Config.
+ * <p>As in MicroProfile Config, {@code ${NAME}} expands to the value of another setting, a system property or an
+ * environment variable. {@code ${NAME:text}} expands to {@code text} if the name is undefined.
  */
 final class ValueText {
 
-    /** An expression without another one inside: the innermost is replaced first. */
+    /** Matches an expression that contains no nested expression, so that the innermost is expanded first. */
     private static final Pattern EXPRESSION = Pattern.compile("\\$\\{(?:env:|sys:)?([^{}:]+)(?::([^{}]*))?}");
 
-    /** What a shell, systemd or Kubernetes would have replaced, had it known the name. */
+    /** Matches a variable reference that a shell, systemd or Kubernetes has left unexpanded. */
     private static final Pattern UNREPLACED = Pattern.compile("\\$\\{|\\$\\([^)]*\\)|\\$[A-Z_][A-Z0-9_]*");
 
     private static final Pattern QUOTED = Pattern.compile("\"(.*)\"|'(.*)'|“(.*)”", Pattern.DOTALL);
@@ -26,8 +26,8 @@ final class ValueText {
     private ValueText() {}
 
     /**
-     * @param source the text for a name
-     * @throws IllegalArgumentException saying what is wrong with the text
+     * @param source looks up the value of a referenced name
+     * @throws IllegalArgumentException if a reference is undefined, circular or malformed
      */
     static String resolve(String text, Function<String, Optional<String>> source) {
         return resolve(text, source, 0);

@@ -1,2 +1,2 @@
-/** Every configuration key: its name, type, default, bounds and meaning, in one place. */
+/** Defines every configuration key with its type, default, valid range and description, and reads the configuration. */
 package io.mq.core.config;

@@ -33,29 +33,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says who may do what, on behalf of one caller: an administrator for all, everybody else for their own password and
- * tokens.
+ * Manages users, rules, quotas and tokens on behalf of one caller. An administrator may manage all of them. Other users
+ * may manage only their own password and tokens.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class AccessAdministration {
 
     private static final int EVENTS_DEFAULT = 100;
 
-    /** So many fit the 4 MiB that gRPC clients take by default. */
+    /** Keeps a response within the default 4 MiB message limit of gRPC clients. */
     private static final int EVENTS_MAX = 1_000;
 
-    /** An outcome is looked for among so many of the last events: about 2 MB. */
+    /** The number of recent audit events (about 2 MB) that are searched when filtering by outcome. */
     private static final int EVENTS_SEARCHED = 10_000;
 
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
 
-    /** Tokens and their limits that a user can give themselves: about 2 MiB of heap. */
+    /**
+     * The most tokens that users can create for themselves, counting each token limit as one more token. This amounts
+     * to about 2 MiB of heap per user.
+     */
     private static final int OWN_TOKENS_MAX = 2_500;
 
-    /** Removed with each new token; more than one, so that expired tokens cannot accumulate. */
+    /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
     private final Grant grant;
@@ -66,9 +69,9 @@ public final class AccessAdministration {
     private final RandomGenerator random;
 
     /**
-     * A token as its owner gets it.
+     * A newly created token with its secret.
      *
-     * @param secret to be sent with calls; nobody can tell it later
+     * @param secret the value that clients send with calls; it is not stored and cannot be retrieved later
      */
     public record NewToken(AccessToken token, String secret) {}
 
@@ -103,7 +106,10 @@ public final class AccessAdministration {
         return grant.allows(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
-    /** Somebody's own affairs are theirs, unless they came with a token: it could make itself one without an end. */
+    /**
+     * Requires the caller to be an administrator or the given user. A user who signed in with a token does not qualify,
+     * because the token could then be used to create another token that never expires.
+     */
     private void requireAdministratorOr(String user) {
         Caller caller = grant.caller();
         if (!caller.isKnown() || !caller.name().equals(user) || grant.identity() instanceof Identity.Token) {
@@ -111,28 +117,26 @@ public final class AccessAdministration {
         }
     }
 
-    // --- users ---
-
-    /** All users, by name. */
+    /** Returns all users, sorted by name. */
     public List<User> users() {
         requireAdministrator();
         return policy().users();
     }
 
-    /** @param password empty for one who comes with a certificate or a token alone */
+    /** @param password empty for a user who signs in only with a certificate or token */
     public CompletableFuture<User> createUser(String name, Optional<String> password, Set<String> roles) {
         requireAdministrator();
         String valid = Subject.requireValidName("name", name);
         Set<String> validRoles = requireValidRoles(roles);
         if (policy().user(valid).isPresent()) {
-            // Before a password is hashed for nothing; the command looks again.
+            // Fail before the expensive password hash. The journal command repeats this check.
             throw BrokerException.of(
                     Reason.USER_EXISTS, "user '%s' exists already".formatted(valid), Map.of("name", valid));
         }
         return hash(valid, password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
     }
 
-    /** Changes what is given, and leaves the rest. */
+    /** Changes the password and the roles. An empty argument leaves that attribute unchanged. */
     public CompletableFuture<User> alterUser(String name, Optional<String> password, Optional<Set<String>> roles) {
         if (roles.isPresent()) {
             requireAdministrator();
@@ -143,7 +147,7 @@ public final class AccessAdministration {
         User before = requireUser(name);
         String object =
                 validRoles.map(given -> before.withRoles(given).toString()).orElse("user " + name);
-        // What is not given is not sent: this node may not know of its latest change.
+        // Send only the changed fields, because this node's copy of the other fields may be stale.
         return hash(name, password)
                 .thenCompose(hash -> change(
                         "alter", object, () -> entries.put(User.change(name, hash, validRoles), Expected.SOMETHING)))
@@ -168,7 +172,7 @@ public final class AccessAdministration {
 
     private CompletableFuture<Optional<String>> hash(String user, Optional<String> password) {
         if (password.isPresent() && user.contains(":")) {
-            // Basic authentication ends the name at the first colon.
+            // In Basic authentication, the user name ends at the first colon.
             throw BrokerException.of(
                     Reason.INVALID_NAME,
                     "a user with a password cannot have ':' in the name; leave out the password, or choose another name",
@@ -186,7 +190,7 @@ public final class AccessAdministration {
                 () -> entries.put(user.toEntry(), Expected.NOTHING).thenApply(isNew -> user));
     }
 
-    /** With their tokens, and the rules about them. */
+    /** Deletes a user, together with the user's tokens and rules. */
     public CompletableFuture<Void> deleteUser(String name) {
         requireAdministrator();
         return delete(new Key(Type.USER, name), () -> userNotFound(name));
@@ -203,15 +207,13 @@ public final class AccessAdministration {
                 }));
     }
 
-    // --- rules ---
-
-    /** Those that were made; the roles from the start have their own. */
+    /** Returns the stored rules, excluding the permissions of the built-in roles. */
     public List<AccessRule> rules() {
         requireAdministrator();
         return policy().rules();
     }
 
-    /** Adds a rule; one that is there already is fine. */
+    /** Adds a rule. Adding a rule that already exists succeeds and changes nothing. */
     public CompletableFuture<AccessRule> addRule(boolean allows, Subject subject, Permission permission) {
         requireAdministrator();
         AccessRule rule = new AccessRule(allows, requireValid(subject), permission);
@@ -230,11 +232,11 @@ public final class AccessAdministration {
     }
 
     /**
-     * Why somebody may do something, or not. Everybody may ask about themselves.
+     * Explains why an operation is allowed or denied. Only an administrator may query another user.
      *
-     * @param user empty for the caller, with all that they came with
-     * @param operation one, by its name
-     * @param resource as a rule has it, but for stars
+     * @param user empty for the caller, whose token limits and external roles then apply
+     * @param operation the name of a single operation
+     * @param resource in rule syntax, but without wildcards
      */
     public Decision explain(Optional<String> user, String operation, String resource) {
         Permission asked = Permission.of(List.of(operation), resource);
@@ -249,15 +251,13 @@ public final class AccessAdministration {
         return policy().permissionsOf(caller).decide(first, theOne);
     }
 
-    // --- quotas ---
-
-    /** All quotas, by whom they are for. */
+    /** Returns all quotas, sorted by subject. */
     public List<Quota> quotas() {
         requireAdministrator();
         return policy().quotas();
     }
 
-    /** Sets how much somebody may use, in place of what was set before. */
+    /** Sets the quota of a user or role, replacing any previous quota. */
     public CompletableFuture<Quota> setQuota(Quota quota) {
         requireAdministrator();
         Subject subject = requireValid(quota.subject());
@@ -280,18 +280,16 @@ public final class AccessAdministration {
         return new Subject(subject.kind(), Subject.requireValidName("subject", subject.name()));
     }
 
-    // --- audit ---
-
     /**
-     * The last events of this node's audit, the oldest first.
+     * Returns the most recent events of this node's audit log, oldest first.
      *
-     * @param limit how many at most; 0 for the default
+     * @param limit the maximum number of events; 0 for the default
      */
     public CompletableFuture<List<Audit.Event>> audit(int limit) {
         return audit(limit, Optional.empty());
     }
 
-    /** The same for the events of one outcome, where one is given. */
+    /** Like {@link #audit(int)}, but optionally returns only the events that have the given outcome. */
     public CompletableFuture<List<Audit.Event>> audit(int limit, Optional<Audit.Outcome> outcome) {
         requireAdministrator();
         if (limit < 0 || limit > EVENTS_MAX) {
@@ -313,9 +311,7 @@ public final class AccessAdministration {
         });
     }
 
-    // --- tokens ---
-
-    /** An administrator sees all, everybody else their own. */
+    /** Returns all tokens for an administrator, and otherwise the caller's own tokens. */
     public List<AccessToken> tokens() {
         String caller = grant.caller().name();
         boolean isAll = isAdministrator();
@@ -329,7 +325,7 @@ public final class AccessAdministration {
 
     /**
      * @param owner empty for the caller
-     * @param lifetime empty for one without an end
+     * @param lifetime empty for a token that never expires
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
@@ -380,10 +376,10 @@ public final class AccessAdministration {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** A token may end itself, which is how its holder signs out. */
+    /** Deletes a token. A caller may always delete the token that they signed in with, in order to sign out. */
     public CompletableFuture<Void> deleteToken(String id) {
         Optional<String> owner = policy().token(id).map(AccessToken::owner);
-        // Who may delete none is not told which there are.
+        // Treat an unknown token like another user's token, so that the error does not reveal which ids exist.
         if (owner.isEmpty() || !owner.get().equals(grant.caller().name())) {
             requireAdministrator();
         } else if (!grant.identity().equals(new Identity.Token(id))) {

@@ -4,7 +4,7 @@ import io.mq.core.access.Bound;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** What a user does at this node. */
+/** The traffic and the number of open connections of one user on this node. */
 public record Account(String user, Usage published, Usage consumed, AtomicInteger connections) {
 
     Account(String user, LongSupplier nanoClock) {

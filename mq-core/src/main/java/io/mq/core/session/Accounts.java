@@ -9,19 +9,22 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The usage of each user at this node. A single sign-on can bring any number of names, so idle accounts are removed, and users
- * beyond the limit share one account and its quota.
+ * Tracks the usage of each user on this node. Single sign-on can introduce any number of user names, so idle accounts
+ * are removed, and users beyond {@link #COUNT_MAX} share one account and its quota.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Accounts {
 
     static final int COUNT_MAX = 10_000;
 
-    /** An account is removed if it is not used for a whole such period: far longer than between two scrapes of its metrics. */
+    /**
+     * An account that is unused for one whole period is removed. The period is far longer than a metrics scrape
+     * interval.
+     */
     static final Duration IDLE_PERIOD = Duration.ofHours(1);
 
-    /** Not a valid user name. */
+    /** The name of the shared overflow account. It is not a valid user name, so it cannot collide with one. */
     private static final String OTHERS = "*";
 
     private final LongSupplier nanoClock;
@@ -59,9 +62,9 @@ final class Accounts {
     }
 
     /**
-     * To be called regularly.
+     * Removes the accounts that were unused during the last period. Must be called periodically.
      *
-     * @param withStreams the accounts of open streams, which use them without signing in again
+     * @param withStreams supplies the accounts of open streams, which are in use even without a new sign-in
      */
     synchronized void removeIdle(Supplier<Set<Account>> withStreams) {
         long now = nanoClock.getAsLong();

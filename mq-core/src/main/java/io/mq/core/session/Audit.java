@@ -5,41 +5,41 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Keeps who has changed something, and who was kept from it. */
+/** The audit log, which records changes, denied operations and failed sign-ins. */
 @FunctionalInterface
 public interface Audit {
 
     Audit NONE = event -> {};
 
-    /** What became of an attempt. */
+    /** The outcome of an audited operation. */
     enum Outcome {
         DONE,
-        /** By the rules, or for want of the right credentials. */
+        /** Authentication or authorization failed. */
         REFUSED,
-        /** For another reason, or nobody knows whether it was done. */
+        /** The operation failed for another reason, or its outcome is unknown. */
         FAILED;
 
-        /** As people read it. */
+        /** Returns the lower-case name that appears in the audit log. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * One attempt.
+     * One audited operation.
      *
-     * @param user empty for somebody who has not signed in
-     * @param address where they are
-     * @param object with which it was tried; empty for none
-     * @param detail a sentence; empty for none
+     * @param user empty for an anonymous caller
+     * @param address the caller's network address
+     * @param object the target of the operation, or empty
+     * @param detail an explanation, or empty
      */
     record Event(
             Instant time, String user, String address, String action, String object, Outcome outcome, String detail) {}
 
-    /** Does not wait. */
+    /** Records an event without blocking. */
     void add(Event event);
 
-    /** The last events that are kept, at most so many, the oldest first. Does not wait. */
+    /** Returns up to {@code eventsMax} of the most recent events, oldest first. Does not block. */
     default CompletableFuture<List<Event>> last(int eventsMax) {
         return CompletableFuture.completedFuture(List.of());
     }

@@ -8,14 +8,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** The header {@code authorization}, read. Sources: RFC 7617 (Basic), RFC 6750 (Bearer). */
+/** A parsed {@code authorization} header. See RFC 7617 (Basic) and RFC 6750 (Bearer). */
 sealed interface Authorization {
 
     record Basic(String user, char[] password) implements Authorization {}
 
     record Bearer(String token) implements Authorization {}
 
-    /** @throws BrokerException {@link Reason#UNAUTHENTICATED}, without a word of what the header has */
+    /**
+     * @throws BrokerException {@link Reason#UNAUTHENTICATED} if the header is malformed; the message never quotes the
+     *     header
+     */
     static Authorization parse(String header) {
         if (header.length() > Credentials.AUTHORIZATION_CHARS_MAX) {
             throw refused("has more than %d characters".formatted(Credentials.AUTHORIZATION_CHARS_MAX));

@@ -3,10 +3,10 @@ package io.mq.core.session;
 import java.util.function.LongSupplier;
 
 /**
- * What may still be used of an amount each second. More may be taken than there is, since nobody knows the size of what
- * comes; whoever has done so waits until it is made up for.
+ * A token bucket that enforces a per-second rate. Sizes are not known in advance, so the balance may become negative.
+ * The caller must then wait until the bucket has refilled to zero.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Bucket {
 
@@ -14,7 +14,10 @@ final class Bucket {
 
     private final LongSupplier nanoClock;
 
-    /** Guarded by {@code this}, like what follows. It starts full; each refill cuts it to what comes in a second. */
+    /**
+     * The token balance, which starts full. Each refill caps it at one second's worth of tokens. This field and the
+     * next are guarded by {@code this}.
+     */
     private double left = Double.POSITIVE_INFINITY;
 
     private long lastNanos;
@@ -29,7 +32,7 @@ final class Bucket {
         left -= amount;
     }
 
-    /** How long to wait until something may be taken again; 0 for not at all. */
+    /** Returns the time until the balance is no longer negative, or 0 if no wait is needed. */
     synchronized long waitNanos(long perSecond) {
         refill(perSecond);
         return left >= 0 ? 0 : (long) Math.ceil(-left / perSecond * NANOS_PER_SECOND);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which part of a client's certificate is the user's name. */
+/** Selects the field of a client certificate that holds the user name. */
 public enum CertificateUsers {
     /** The common name of the subject. */
     COMMON_NAME {
@@ -34,7 +34,7 @@ public enum CertificateUsers {
             return alternative(certificate, 2);
         }
     },
-    /** The last part of a URI: the workload's name in a SPIFFE id. */
+    /** The last path segment of the URI name, such as the workload name in a SPIFFE id. */
     URI {
         @Override
         Optional<String> find(X509Certificate certificate) {
@@ -42,12 +42,12 @@ public enum CertificateUsers {
         }
     };
 
-    /** In the form of RFC 2253, in which a backslash stands before what has a meaning. */
+    /** Matches the common name in an RFC 2253 distinguished name, where a backslash escapes special characters. */
     private static final Pattern COMMON_NAMES = Pattern.compile("(?:^|,)CN=((?:\\\\.|[^,+\\\\])*)");
 
     abstract Optional<String> find(X509Certificate certificate);
 
-    /** @throws BrokerException {@link Reason#UNAUTHENTICATED} where there is none that a user may have */
+    /** @throws BrokerException {@link Reason#UNAUTHENTICATED} if the field is missing or is not a valid user name */
     String nameIn(X509Certificate certificate) {
         try {
             return Subject.requireValidName(
@@ -60,7 +60,7 @@ public enum CertificateUsers {
         }
     }
 
-    /** The first subject alternative name of a type of RFC 5280. */
+    /** Returns the first subject alternative name that has the given RFC 5280 type number. */
     private static Optional<String> alternative(X509Certificate certificate, int type) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();

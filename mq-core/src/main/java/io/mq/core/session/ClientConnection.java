@@ -6,22 +6,22 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * One connection of a client. Credentials come with each call, so the connection counts for every user who has signed in on it,
- * from their first call until it closes.
+ * Counts one client connection against connection quotas. Credentials are sent with each call, so several users can
+ * share a connection. It counts for each of those users, from the user's first call until the connection closes.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ClientConnection {
 
-    /** A client that reconnects may arrive before the node has seen its old connection close. */
+    /** The retry delay after a refusal. A client may reconnect before the node has seen its old connection close. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** Guarded by {@code this}, like what follows. */
+    /** This field and the next are guarded by {@code this}. */
     private final Set<Account> users = new HashSet<>();
 
     private boolean isClosed;
 
-    /** @throws io.mq.core.error.BrokerException where the user has {@code max} other connections */
+    /** @throws io.mq.core.error.BrokerException if the user already has {@code max} other connections */
     synchronized void admit(Account user, long max) {
         if (isClosed || users.contains(user)) {
             return;
@@ -32,7 +32,7 @@ public final class ClientConnection {
         users.add(user);
     }
 
-    /** Gives its users room for another connection. May be called twice. */
+    /** Removes this connection from the connection count of each of its users. Idempotent. */
     public synchronized void close() {
         isClosed = true;
         users.forEach(user -> user.connections().decrementAndGet());

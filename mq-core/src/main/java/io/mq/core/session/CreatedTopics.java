@@ -15,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Notes who creates which topic, and holds users to their quota of topics. One node creates all topics of a cluster, so it
- * knows all creations that are under way.
+ * Records the creator of each topic and enforces topic quotas. A single node creates all topics of a cluster, so that
+ * node knows every creation in progress.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class CreatedTopics {
 
@@ -26,14 +26,17 @@ final class CreatedTopics {
 
     private final Broker broker;
 
-    /** Guarded by {@code this}. Creations that are not noted yet count too, or many at once would all find room. */
+    /**
+     * Creations in progress, which count against the quota so that concurrent requests cannot exceed it. Guarded by
+     * {@code this}.
+     */
     private final List<TopicCreator> underWay = new ArrayList<>();
 
     CreatedTopics(Broker broker) {
         this.broker = broker;
     }
 
-    /** @throws io.mq.core.error.BrokerException where the topic is new and the caller has as many as they may */
+    /** @throws io.mq.core.error.BrokerException if the topic is new and the caller's topic quota is used up */
     CompletableFuture<Created> create(Grant grant, String name, int partitions, TopicConfig config) {
         if (!grant.caller().isKnown()) {
             return broker.topics().create(name, partitions, config);
@@ -59,7 +62,7 @@ final class CreatedTopics {
     }
 
     private long countOthers(TopicCreator creator) {
-        // A topic may have been deleted before its creator was noted.
+        // Skip topics that were deleted before their creator was recorded.
         Stream<String> noted = broker.accessEntries().policy().topicsCreatedBy(creator.user()).stream()
                 .filter(this::exists);
         Stream<String> coming = underWay.stream()
@@ -76,7 +79,7 @@ final class CreatedTopics {
         underWay.remove(creator);
     }
 
-    /** The topic exists whether or not the note is kept, so the caller is told of success either way. */
+    /** Records the creator of a new topic. A failure is only logged, because the topic has already been created. */
     private CompletableFuture<Created> note(TopicCreator creator, Created created) {
         if (!created.isNew()) {
             return CompletableFuture.completedFuture(created);

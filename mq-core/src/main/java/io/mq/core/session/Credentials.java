@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a call came with.
+ * The credentials and the origin of a call.
  *
- * @param authorization the header of this name, as RFC 9110 has it
- * @param certificates the chain of the client, its own first, which the connection's handshake has checked; empty for none
- * @param address where the client is, without its port
- * @param passedOn {@link PassedOn#HEADER}, whoever sent it
+ * @param authorization the value of the {@code authorization} header (RFC 9110)
+ * @param certificates the client's certificate chain, leaf first, as verified by the TLS handshake; may be empty
+ * @param address the client's address, without the port
+ * @param passedOn the value of {@link PassedOn#HEADER}, which is untrusted because any client can send it
  */
 public record Credentials(
         Optional<String> authorization, List<X509Certificate> certificates, String address, Optional<String> passedOn) {
@@ -18,7 +18,7 @@ public record Credentials(
     /** Enough for a JWT with 600 group ids; Microsoft Entra puts at most 200 into a token. */
     static final int AUTHORIZATION_CHARS_MAX = 32 << 10;
 
-    /** What an edge must accept of a call's headers, so that the longest credentials arrive. */
+    /** The total header size that gRPC and HTTP listeners must accept, so that the longest credentials fit. */
     public static final int HEADERS_BYTES_MAX = AUTHORIZATION_CHARS_MAX + (8 << 10);
 
     public Credentials {
@@ -33,7 +33,7 @@ public record Credentials(
         return authorization.isEmpty() && certificates.isEmpty();
     }
 
-    /** Without anything secret. */
+    /** Omits all secrets. */
     @Override
     public String toString() {
         return "credentials from " + address;

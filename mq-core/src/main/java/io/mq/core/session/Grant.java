@@ -20,19 +20,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What a caller may do, as rules, users and tokens are at the time of each question.
+ * Authorizes the operations of one caller. Each check uses the current rules, users and tokens.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Grant {
 
-    /** Of everybody where nobody is asked who they are. */
+    /** Allows everything. Used if authentication is off, and for anonymous callers if it is optional. */
     static final Grant FREE = new Grant(null, null, null, null, null);
 
-    /** Identities may end by themselves, and are looked at as often as this. */
+    /**
+     * How long cached permissions stay valid. Credentials can expire without a policy change, so they are rechecked at
+     * this interval.
+     */
     private static final long TRUST_MILLIS = 1_000;
 
-    /** Null for one that allows everything. */
+    /** Null only in {@link #FREE}, which allows everything. */
     private final Identity identity;
 
     private final AccessPolicy policy;
@@ -41,13 +44,13 @@ public final class Grant {
 
     private volatile Known known;
 
-    /** What the caller has been allowed and goes on to use; of a lasting call only, null else. */
+    /** The operations that a long-lived call has used, to be authorized again periodically. Null for other calls. */
     private final Set<Use> uses;
 
-    /** The newest of them: a stream does the same again and again. */
+    /** The latest entry of {@link #uses}. It saves a set insertion when a stream repeats the same operation. */
     private volatile Use lastUse;
 
-    /** What was worked out of a policy. */
+    /** The caller's permissions and quota, cached for one revision of the policy. */
     private record Known(
             int revision, long untilMillis, Caller caller, Permissions permissions, Optional<Quota> quota) {}
 
@@ -58,7 +61,7 @@ public final class Grant {
         }
     }
 
-    /** Is told of everything that is refused. */
+    /** A listener for denied operations. */
     @FunctionalInterface
     interface Refusals {
         void refused(Caller caller, Operation operation, Resource resource);
@@ -76,7 +79,10 @@ public final class Grant {
         this.uses = uses;
     }
 
-    /** The same for a call that lasts, and has to end when it is not allowed any more. */
+    /**
+     * Returns a copy for a long-lived call. The copy records the operations that it allows, so that {@link #lost} can
+     * detect a revoked permission.
+     */
     Grant lasting() {
         return identity == null ? this : new Grant(identity, policy, clock, refusals, ConcurrentHashMap.newKeySet());
     }
@@ -85,7 +91,7 @@ public final class Grant {
         Known current = known;
         int revision = policy.revision();
         if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
-            // The revision was read before the policy: what changes meanwhile is found the next time.
+            // The revision was read before the policy, so the next check detects any concurrent change.
             Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Grant::gone);
             current = new Known(
                     revision,
@@ -124,12 +130,12 @@ public final class Grant {
         return identity == null ? Caller.UNKNOWN : known().caller;
     }
 
-    /** How much the caller may send and read; empty for as much as they like. */
+    /** Returns the caller's quota, or empty if the caller is unlimited. */
     Optional<Quota> quota() {
         return identity == null ? Optional.empty() : known().quota;
     }
 
-    /** One bound of the caller's quota; {@link Long#MAX_VALUE} where there is none. */
+    /** Returns one limit of the caller's quota, or {@link Long#MAX_VALUE} if that limit is not set. */
     long max(Bound bound) {
         return quota().map(quota -> quota.bounds().get(bound)).orElse(Long.MAX_VALUE);
     }
@@ -145,7 +151,7 @@ public final class Grant {
         return isAllowed;
     }
 
-    /** Whether a rule denies it, as opposed to no rule allowing it. */
+    /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */
     boolean isDenied(Operation operation, Kind kind, String name) {
         return identity != null && known().permissions.deny(operation, kind, name);
     }
@@ -163,22 +169,22 @@ public final class Grant {
         }
     }
 
-    /** @throws BrokerException where the caller may not */
+    /** @throws BrokerException if the caller is not allowed to perform the operation */
     public void require(Operation operation, Kind kind, String name) {
         if (!allows(operation, kind, name)) {
             throw refused(operation, new Resource(kind, name));
         }
     }
 
-    /** Whether the caller may know that it is there. */
+    /** Returns whether the caller may know that the resource exists. */
     public boolean sees(Kind kind, String name) {
         return identity == null || known().permissions.allowSight(kind, name);
     }
 
     /**
-     * What the caller may do with a resource. Asking is no attempt, and is not audited.
+     * Returns the operations that the caller may perform on a resource. This query is not audited.
      *
-     * @param name empty for what they may do with at least one name
+     * @param name empty to list the operations that are allowed on at least one resource of the kind
      */
     public List<Operation> operations(Kind kind, Optional<String> name) {
         if (identity == null) {
@@ -200,16 +206,16 @@ public final class Grant {
         }
     }
 
-    /** The same whether there is such a resource or not. */
+    /** Creates the error for a denied operation. The error does not reveal whether the resource exists. */
     private BrokerException refused(Operation operation, Resource resource) {
         if (resource.kind() != Kind.CLUSTER) {
-            // What is no name is not repeated.
+            // Reject an invalid name first, so that arbitrary input is not copied into the message or the audit log.
             Names.requireValid(resource.kind().toString(), resource.name(), Names.CHARS_MAX);
         }
         return refused(operation, resource, "%s %s".formatted(operation, resource));
     }
 
-    /** @param action what the caller may not do, for the message */
+    /** @param action describes the denied operation in the error message */
     BrokerException refused(Operation operation, Resource resource, String action) {
         Caller caller = caller();
         refusals.refused(caller, operation, resource);
@@ -222,7 +228,9 @@ public final class Grant {
                 Map.of("operation", operation.toString(), "resource", resource.toString()));
     }
 
-    /** Why a lasting call has to end; empty where all that it does is still allowed. */
+    /**
+     * Authorizes a long-lived call again. Returns the error that must end the call, or empty if the call may continue.
+     */
     Optional<BrokerException> lost() {
         if (identity == null) {
             return Optional.empty();
@@ -231,7 +239,7 @@ public final class Grant {
             for (Use use : uses) {
                 require(use.operation, use.kind, use.name);
             }
-            // One that has asked for nothing yet may have lost its user all the same.
+            // Check the credentials even if the call has not used any permission yet.
             known();
             return Optional.empty();
         } catch (BrokerException e) {

@@ -23,17 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Checks the permissions on a group's topics that a change of the group needs. A filter reveals keys and headers through the
- * group's counts, and filters, retry settings and deletion can all drop work, so a permission on the group is not enough.
+ * Checks the topic permissions that are needed to change a group. A permission on the group alone is not enough, for
+ * two reasons. A filter reveals keys and headers through the group's message counts. Filters, retry settings and
+ * deleting the group can also discard unprocessed messages.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class GroupAccess {
 
-    /** A scope is stored before its filter, so a newer one without a filter may still get one. */
+    /**
+     * The age at which a filter scope without a filter may be removed. The scope is stored first, so the filter of a
+     * younger scope may still be about to be stored.
+     */
     private static final Duration UNUSED_SCOPE_AGE = Duration.ofMinutes(5);
 
-    /** Removed with each new scope; more than one, so that unused scopes cannot accumulate. */
+    /** Storing a filter scope removes up to this many unused scopes, so that unused scopes cannot accumulate. */
     private static final int UNUSED_SCOPES_REMOVED_MAX = 16;
 
     private final Grant grant;
@@ -48,7 +52,10 @@ final class GroupAccess {
         this.clock = clock;
     }
 
-    /** Refuses a topic that the author of the group's filter could not consume. Call it before the group starts on a topic. */
+    /**
+     * Throws if the author of the group's filter could not consume the topic. Must be called before the group starts
+     * consuming a topic.
+     */
     void requireFilterCovers(String group, String topic) {
         Optional<FilterScope> scope = entries.policy().filterScope(group);
         if (scope.isPresent()
@@ -67,7 +74,10 @@ final class GroupAccess {
         }
     }
 
-    /** Runs the deletion if the caller has some permission on each topic of the group, as a seek needs. */
+    /**
+     * Runs the deletion if the caller has at least one permission on each topic of the group. A seek has the same
+     * requirement.
+     */
     <T> CompletableFuture<T> whenDeletable(String group, Supplier<CompletableFuture<T>> deletion) {
         if (grant.consumableTopics().coversEveryTopic()) {
             return deletion.get();
@@ -103,7 +113,7 @@ final class GroupAccess {
                 .thenCompose(stored -> withinScope.get());
     }
 
-    /** @return whether the caller becomes the author of the group's filter */
+    /** @return true if the caller becomes the author of the group's filter */
     private boolean requireAlterable(String group, GroupSettings.Change change) {
         Optional<GroupDescription> found = find(group);
         List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
@@ -121,7 +131,8 @@ final class GroupAccess {
         if (!after.equals(before) && !consumesAll && !maySkipAll) {
             throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
         }
-        // Programs repeat their settings at each start, which must not restrict a filter that is unrestricted.
+        // Applications resend their settings at each start. Resending the same filter must not limit it to the caller's
+        // topics if it had no scope before.
         return mayFilter
                 && change.filter().filter(filter -> !filter.isEmpty()).isPresent()
                 && (isNewFilter || entries.policy().filterScope(group).isPresent());
@@ -131,7 +142,7 @@ final class GroupAccess {
         return topics.stream().allMatch(topic -> grant.sees(Kind.TOPIC, topic));
     }
 
-    /** Names no topic, because the caller may not be allowed to know of it. */
+    /** Creates an error that names no topic, because the group's topics may be hidden from the caller. */
     private BrokerException refused(Operation operation, String group, String action) {
         return grant.refused(operation, Resource.group(group), action.formatted(group));
     }

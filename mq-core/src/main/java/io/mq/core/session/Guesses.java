@@ -10,38 +10,49 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Slows down who guesses passwords: an address waits twice as long after each wrong one. Accounts are never locked, which
- * would let anybody lock out anybody. A right password makes up only for the wrong ones of its own user, or whoever has an
- * account could guess at others' without waiting.
+ * Throttles password guessing by client address. After a few failures, each wrong password doubles the delay before the
+ * next attempt.
  *
- * <p>Safe for use by any thread.
+ * <p>Accounts are never locked, because an attacker could then lock out any user. A correct password clears only the
+ * failures for that user name. Otherwise an attacker with a valid account could reset the delay between guesses.
+ *
+ * <p>Thread-safe.
  */
 final class Guesses {
 
-    /** Far longer than a check takes, so that one address gets only a small share of a processor. */
+    /** Far longer than a password check, so that one address can use only a small share of a CPU. */
     private static final Duration DELAY_MIN = Duration.ofSeconds(1);
 
     private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 
-    /** People mistype, and several may share an address. */
+    /** The number of failures allowed without a delay, since people mistype and may share an address. */
     private static final int FREE = 5;
 
     private static final int DOUBLINGS_MAX = 20;
 
-    /** So long that whoever waits for it gets fewer guesses than by one each {@link #DELAY_MAX}. */
+    /**
+     * The quiet period after which an address's failures are cleared. It is long enough that waiting for the reset
+     * yields fewer attempts than trying once per {@link #DELAY_MAX}.
+     */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
 
-    /** For each address. Failures with further names count, too, and only time makes up for them. */
+    /**
+     * The number of user names tracked per address. Failures for further names still count, but a correct password
+     * cannot clear them.
+     */
     private static final int USERS_MAX = 4;
 
-    /** The oldest go first: an attacker with as many addresses meets the queue of the checks. */
+    /**
+     * The number of addresses tracked; the oldest is evicted first. An attacker with more addresses is still limited by
+     * the queue of {@link PasswordChecks}.
+     */
     private static final int ADDRESSES_MAX = 10_000;
 
     private static final int DIGEST_CHARS = 16;
 
     private final LongSupplier nanoClock;
 
-    /** Guarded by {@code this}; those that failed last come last. */
+    /** Ordered by the time of the last failure, oldest first. Guarded by {@code this}. */
     private final Map<String, Failures> byAddress = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -51,9 +62,12 @@ final class Guesses {
         }
     };
 
-    /** Of one address. */
+    /** The failed attempts from one address. */
     private static final class Failures {
-        /** By {@link #digest}. Invariant: its sum is at most {@link #count}. */
+        /**
+         * Failure counts, keyed by the {@link #digest} of the user name. Invariant: their sum is at most
+         * {@link #count}.
+         */
         private final Map<String, Integer> byUser = new HashMap<>(USERS_MAX);
 
         private int count;
@@ -64,7 +78,7 @@ final class Guesses {
         this.nanoClock = nanoClock;
     }
 
-    /** @throws BrokerException {@link Reason#BROKER_BUSY} while no password from there is looked at */
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} if the address is currently throttled */
     synchronized void requireTurn(String address) {
         Failures failures = byAddress.get(address);
         long wait = failures == null ? 0 : failures.untilNanos - nanoClock.getAsLong();
@@ -75,7 +89,7 @@ final class Guesses {
         }
     }
 
-    /** Short whatever the name, so that all addresses together take about 6 MiB at most. */
+    /** Shortens a user name to a fixed length, which bounds the whole table at about 6 MiB. */
     private static String digest(String name) {
         return AccessToken.hash(name).substring(0, DIGEST_CHARS);
     }

@@ -10,16 +10,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Who somebody has shown to be. It lasts for as long as what they have shown it by. */
+/** The result of authenticating a caller. An identity stays valid only as long as its credentials do. */
 public sealed interface Identity {
 
-    /** Somebody who has shown nothing. */
+    /** The identity of an anonymous caller. */
     Identity NOBODY = new Nobody();
 
-    /** The caller as users and tokens are now; empty where what they came with is not good any more. */
+    /**
+     * Resolves this identity against the current users and tokens. Returns empty if the credentials are no longer
+     * valid.
+     */
     Optional<Caller> caller(AccessPolicy policy, Instant now);
 
-    /** Of somebody who knew a password. */
+    /** Returns the identity of a user who signed in with a password. */
     static Identity ofPassword(String name, String hash) {
         return new Password(name, hash);
     }
@@ -29,10 +32,10 @@ public sealed interface Identity {
     }
 
     /**
-     * Of somebody for whom a single sign-on or an identity store vouches.
+     * Returns the identity of a user who was authenticated by a single sign-on provider or an identity store.
      *
-     * @param roles that those say; what mq has of a user of this name comes to it
-     * @param end until when they do
+     * @param roles the roles from the provider; the roles of an mq user with the same name are added to them
+     * @param end the time at which the identity expires
      */
     static Identity ofName(String name, Set<String> roles, Instant end) {
         return new Named(name, roles, end);
@@ -46,7 +49,10 @@ public sealed interface Identity {
         }
     }
 
-    /** A user whom another node has found to be who they say; it ends their calls where that changes. */
+    /**
+     * A user who was authenticated by another node. That node ends the user's streams if the credentials become
+     * invalid.
+     */
     record Known(String name) implements Identity {
 
         @Override
@@ -55,7 +61,7 @@ public sealed interface Identity {
         }
     }
 
-    /** Lasts until the user has another password. */
+    /** A user who signed in with a password. The identity is valid until the password changes. */
     record Password(String name, String hash) implements Identity {
 
         @Override
@@ -80,7 +86,10 @@ public sealed interface Identity {
         }
     }
 
-    /** Of a client's certificate, which is made for a user of mq and so stands for one with a password, too. */
+    /**
+     * A user who signed in with a client certificate. Certificates are issued for mq's own users, so the name may be
+     * that of a user who also has a password.
+     */
     record Certified(String name, Instant end) implements Identity {
 
         @Override
@@ -91,8 +100,9 @@ public sealed interface Identity {
     }
 
     /**
-     * Others give out these names, and none stands for a user who has a password here. To leave out that user's roles would
-     * not do: rules, tokens and the right to change the password go by the name.
+     * A user from an external identity provider. The identity is invalid if mq has a user of the same name with a
+     * password. Withholding that user's roles would not be enough, because rules, tokens and the right to change the
+     * password are all tied to the name.
      */
     record Named(String name, Set<String> roles, Instant end) implements Identity {
 

@@ -13,10 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Remembers which credentials were found to be right, so that a password is not hashed for every call. Kept are hashes with
- * a key that this process alone has: whoever reads its memory finds no password here.
+ * Caches verified {@code authorization} headers, so that bcrypt does not run for every call. The cache stores only
+ * hashes of the headers, keyed with a random per-process secret, so it contains no passwords.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class KnownHeaders {
 
@@ -25,22 +25,25 @@ final class KnownHeaders {
 
     private static final int ENTRY_BYTES = 400;
 
-    /** Without its characters. */
+    /** The heap overhead of one role name, excluding its characters. */
     private static final int ROLE_BYTES = 50;
 
     private static final int KEY_BYTES = 32;
 
-    /** Those who vouch for somebody do not tell when they no longer do, and are asked again after this. */
+    /**
+     * How long an external identity is cached. Identity providers do not report revocations, so the credentials are
+     * verified again after this time.
+     */
     private static final long NAMED_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final LongSupplier nanoClock;
 
     private final byte[] key = new byte[KEY_BYTES];
 
-    /** Guarded by {@code this}; those that were used last come last. */
+    /** In LRU order. Guarded by {@code this}. */
     private final Map<ByteBuffer, Known> identities = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Guarded by {@code this}; the sum over {@link #identities}. */
+    /** The estimated heap size of {@link #identities}. Guarded by {@code this}. */
     private long bytes;
 
     private record Known(Identity identity, long sinceNanos, long bytes) {}

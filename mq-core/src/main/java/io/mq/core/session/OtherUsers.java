@@ -4,10 +4,13 @@ import io.mq.core.error.BrokerException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Somebody else who knows users: what the application server or a single sign-on has of them. */
+/**
+ * Authenticates users who are managed outside mq, by the application server's identity stores or by a single sign-on
+ * provider.
+ */
 public interface OtherUsers {
 
-    /** Knows nobody. */
+    /** Rejects all credentials. */
     OtherUsers NONE = new OtherUsers() {
 
         @Override
@@ -21,13 +24,17 @@ public interface OtherUsers {
         }
     };
 
-    /** Of a user that mq does not know; empty where the password is wrong, or nobody knows them. May block, and may throw if the store fails. */
+    /**
+     * Checks the password of a user who does not exist in mq. Returns empty if the user is unknown or the password is
+     * wrong. May block, and may throw if the identity store fails.
+     */
     Optional<Identity> find(String user, char[] password);
 
     /**
-     * Of whoever comes with a token that is not mq's own; does not wait. A refusal is thrown, or fails the future.
+     * Verifies a bearer token that mq did not issue, without blocking. A rejection is either thrown or reported through
+     * the future.
      *
-     * @throws BrokerException {@link io.mq.core.error.Reason#UNAUTHENTICATED}, saying why it is not taken
+     * @throws BrokerException {@link io.mq.core.error.Reason#UNAUTHENTICATED}, with the reason for the rejection
      */
     CompletableFuture<Identity> verify(String token);
 }

@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whose call it is that one node passes on to another, in a header: the credentials themselves stay where they came in. It
- * is only believed of nodes. Who may do what is worked out anew by the one that serves the call.
+ * The identity of the original caller, which a node sends in a header when it forwards a call. The credentials
+ * themselves are not forwarded. The receiving node trusts the header only from other nodes, and authorizes the call
+ * itself.
  *
- * @param address of the caller
+ * @param address the network address of the original caller
  */
 public record PassedOn(Identity identity, String address) {
 
-    /** The header's name, in gRPC and HTTP alike. */
+    /** The header name, for both gRPC and HTTP. */
     public static final String HEADER = "mq-caller";
 
     private static final String SEPARATOR = "\n";
@@ -43,7 +44,7 @@ public record PassedOn(Identity identity, String address) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text);
     }
 
-    /** @throws IllegalArgumentException where no node has made it, or one of another version */
+    /** @throws IllegalArgumentException if the header is malformed or comes from an incompatible version */
     static PassedOn decode(String header) {
         String text = new String(Base64.getUrlDecoder().decode(header), StandardCharsets.UTF_8);
         int end = text.indexOf(SEPARATOR);

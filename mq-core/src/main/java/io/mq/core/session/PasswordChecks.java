@@ -22,25 +22,28 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Checks passwords, one after the other on a thread of their own, since each takes tens of milliseconds: whoever guesses
- * keeps nobody but others who sign in waiting, and soon not even those.
+ * Verifies and hashes passwords on a single dedicated thread, because each operation takes tens of milliseconds. A
+ * password guessing attack can therefore delay only other sign-ins, and only until {@link Guesses} throttles it.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class PasswordChecks {
 
     private static final Logger LOG = System.getLogger(PasswordChecks.class.getName());
 
-    /** Worked off in about two seconds. */
+    /** The capacity of the queue of password checks. A full queue drains in about two seconds. */
     private static final int WAITING_MAX = 32;
 
-    /** Calls that wait for those checks, each with its headers in memory. */
+    /** The most calls that may wait for a password check. Each waiting call keeps its headers in memory. */
     private static final int CALLS_MAX = 512;
 
-    /** Half of the queue is worked off by then. */
+    /** The retry delay, which is about the time needed to drain half of the queue. */
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
-    /** Programs on one machine may come with a user's old and new password at once; a third one is a guess. */
+    /**
+     * The most different passwords that are checked at a time for one user and address. Programs on one machine may
+     * send both the old and the new password, but a third password suggests guessing.
+     */
     private static final int RIVALS_MAX = 2;
 
     private static final long IDLE_SECONDS = 10;
@@ -50,12 +53,14 @@ final class PasswordChecks {
     private final Guesses guesses;
     private final ThreadPoolExecutor checks;
 
-    /** A client that opens many calls at once has its password checked once, and does not fill the queue. */
+    /**
+     * Checks in progress. Concurrent calls with the same credentials share one check, so they do not fill the queue.
+     */
     private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
 
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-    /** So that an outage is logged once. */
+    /** Ensures that an identity store outage logs only one warning. */
     private volatile boolean isStoreFailing;
 
     private record Attempt(String user, CharBuffer password, String address) {}
@@ -74,10 +79,11 @@ final class PasswordChecks {
     }
 
     /**
-     * Fails with {@link Reason#UNAUTHENTICATED} where the password is not that of the user, whether there is one or not.
+     * Verifies a password. The future fails with the same {@link Reason#UNAUTHENTICATED} error for a wrong password and
+     * for an unknown user.
      *
-     * @param address where it comes from
-     * @throws BrokerException {@link Reason#BROKER_BUSY} while that address has to wait
+     * @param address the client's address
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
      */
     CompletableFuture<Identity> check(String user, char[] password, String address) {
         guesses.requireTurn(address);
@@ -97,7 +103,10 @@ final class PasswordChecks {
         });
     }
 
-    /** Without this, one guesser would fill the queue before the first guess has failed. */
+    /**
+     * Limits concurrent attempts per user and address. Otherwise an attacker could fill the queue before the first
+     * failure triggers the login throttle.
+     */
     private void requireFewRivals(Attempt attempt) {
         long rivals = underWay.keySet().stream()
                 .filter(other -> other.user.equals(attempt.user) && other.address.equals(attempt.address))
@@ -110,7 +119,7 @@ final class PasswordChecks {
         }
     }
 
-    /** Makes the hash that is kept of a password. */
+    /** Hashes a password for storage. */
     CompletableFuture<String> hash(String password) {
         if (password.isEmpty() || password.length() > Passwords.CHARS_MAX) {
             throw BrokerException.of(
@@ -132,7 +141,7 @@ final class PasswordChecks {
     }
 
     private Identity checkNow(String user, char[] password, String address) {
-        // Others may have failed from there while this one was waiting.
+        // The address may have become throttled while this check was queued.
         guesses.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
             guesses.failed(address, user);
@@ -147,7 +156,7 @@ final class PasswordChecks {
         if (known.isEmpty()) {
             Optional<Identity> other = findElsewhere(user, password);
             if (other.isEmpty()) {
-                // A quick refusal would tell a guesser which names exist.
+                // Take as long as a real check, so that the response time does not reveal which users exist.
                 Passwords.matchNobody(password);
             }
             return other;
@@ -162,7 +171,10 @@ final class PasswordChecks {
                 : Optional.empty();
     }
 
-    /** A failing store must look like a wrong password: another answer would reveal that mq does not know the name. */
+    /**
+     * Checks the password with the identity stores. A store failure is treated as a wrong password, because a different
+     * error would reveal that the user does not exist in mq.
+     */
     private Optional<Identity> findElsewhere(String user, char[] password) {
         try {
             Optional<Identity> found = others.find(user, password);

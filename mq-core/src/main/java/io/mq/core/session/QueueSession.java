@@ -36,8 +36,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Queue groups as one caller has them: a {@link Session}'s part. Moving a group's messages needs {@code seek} on the group and
- * any permission on their topic; showing them needs {@code consume} on the topic. For settings, see {@link GroupAccess}.
+ * The part of a {@link Session} that authorizes and runs operations on queue groups. Changing the state of a group's
+ * messages needs {@code seek} on the group and any permission on the topic. Reading the messages needs {@code consume}
+ * on the topic. {@link GroupAccess} covers changes to group settings.
  */
 public final class QueueSession {
     private final Session session;
@@ -71,12 +72,17 @@ public final class QueueSession {
         return audited(action, group, () -> change.apply(broker.queues().operations()));
     }
 
-    /** For a door to choose how it serves a subscriber, who is asked for their rights then. */
+    /**
+     * Returns whether the group is a queue group, so that the API layer can choose how to serve a subscriber. Needs no
+     * permission, because the subscription itself is authorized afterwards.
+     */
     public boolean isQueue(String group) {
         return broker.isQueueGroup(group);
     }
 
-    /** Of a group of either kind. Adding a topic needs the same permission on it as a first receive or a seek. */
+    /**
+     * Alters a log group or a queue group. Adding a topic needs the same topic permission as a first receive or a seek.
+     */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
         boolean maySeek = grant.allows(Operation.SEEK, Kind.GROUP, group);
         if (!maySeek) {
@@ -100,7 +106,10 @@ public final class QueueSession {
                                 () -> broker.groups().configurer().alter(group, change, topics)));
     }
 
-    /** As {@link Queues#receive}. If the caller loses the permission meanwhile, the messages are released without an attempt. */
+    /**
+     * Calls {@link Queues#receive}. If the caller loses the permission while waiting, the leased messages are released
+     * without counting a delivery attempt.
+     */
     public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
         Runnable check = () -> requireConsumer(request.topic(), request.group());
         CompletableFuture<Parcel> received = session.whileAllowed(
@@ -125,7 +134,10 @@ public final class QueueSession {
         return broker.queues().settle(topic, group, settlements);
     }
 
-    /** For a group of either kind. Through a filter, the answer tells of a message's headers. */
+    /**
+     * Explains the delivery state of a message in a log group or a queue group. Needs {@code consume} on the topic,
+     * because the result of the group's filter reveals information about the message's headers.
+     */
     public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message) {
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
         grant.requireSight(Kind.GROUP, group);
@@ -150,7 +162,7 @@ public final class QueueSession {
                 });
     }
 
-    /** As {@link QueueOperations#kept}. It names no group, so permission on the topic is enough. */
+    /** Calls {@link QueueOperations#kept}. The request names no group, so a permission on the topic is enough. */
     public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
         return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))
                 .thenApply(page -> {
@@ -168,7 +180,7 @@ public final class QueueSession {
         return move("skip", topic, group, queue -> queue.skip(topic, group, messages));
     }
 
-    /** The group takes the new content for the topic's, so its author has to be one who may publish there. */
+    /** Editing needs publish permission, because consumers see the edited message as topic content. */
     public CompletableFuture<ListedMessage> edit(
             String topic,
             String group,
@@ -201,7 +213,7 @@ public final class QueueSession {
         return broker.queues().operations().triage(topic, group).tally(state);
     }
 
-    /** As {@link Triage#discard}. */
+    /** Authorizes and calls {@link Triage#discard}. */
     public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
         requireSightOf(request.filter(), topic);
         requireMover(topic, group);
@@ -209,7 +221,10 @@ public final class QueueSession {
         return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
     }
 
-    /** A reason may quote its message, and a count would confirm a guess at it. */
+    /**
+     * Filtering by failure reason needs {@code consume} on the topic. A reason may quote the message, so the number of
+     * matches could reveal message content.
+     */
     private void requireSightOf(FailureFilter filter, String topic) {
         if (filter.reason().isPresent()) {
             grant.require(Operation.CONSUME, Kind.TOPIC, topic);

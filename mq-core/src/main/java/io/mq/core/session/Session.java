@@ -46,12 +46,14 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * The broker as one caller has it: what each call needs is asked here, before anything else is said of what it names. Doors
- * have no other way to topics, messages, groups and the cluster. Every method may refuse with
- * {@link io.mq.core.error.Reason#PERMISSION_DENIED} or {@link io.mq.core.error.Reason#UNAUTHENTICATED}, thrown at once; for
- * everything else, see the broker's own.
+ * One caller's view of the broker. The gRPC and REST layers reach topics, messages, groups and the cluster only through
+ * a session. Each operation is authorized first, so that an error reveals nothing about a forbidden resource.
  *
- * <p>Safe for use by any thread.
+ * <p>Every method may throw {@link io.mq.core.error.Reason#PERMISSION_DENIED} or
+ * {@link io.mq.core.error.Reason#UNAUTHENTICATED} synchronously. Other errors are documented on the broker method that
+ * it delegates to.
+ *
+ * <p>Thread-safe.
  */
 public final class Session {
 
@@ -60,7 +62,7 @@ public final class Session {
     private final Grant grant;
     private final Trail trail;
 
-    /** Null for a caller who is not known. */
+    /** Null for an anonymous caller. */
     private final Account account;
 
     Session(Sessions sessions, Broker broker, Grant grant, Trail trail, Account account) {
@@ -90,7 +92,7 @@ public final class Session {
         return grant == Grant.FREE ? call.get() : sessions.waitingCalls().guard(call.get(), check, discard);
     }
 
-    /** Reads from a topic, for as long as the caller may consume it. */
+    /** Runs a read that fails if the caller lacks or loses the permission to consume the topic. */
     <T> CompletableFuture<T> read(String topic, Supplier<CompletableFuture<T>> call) {
         return whileAllowed(() -> grant.require(Operation.CONSUME, Kind.TOPIC, topic), call, unread -> {});
     }
@@ -105,36 +107,40 @@ public final class Session {
         return trail.change(grant.caller().name(), action, object, change);
     }
 
-    /** Who the caller is, and what they may do. */
+    /** Returns the caller's identity and permissions. */
     public Grant grant() {
         return grant;
     }
 
     /**
-     * The same for a call that lasts; to be {@linkplain #close closed} with it.
+     * Returns a session for a long-lived call, such as a stream. {@linkplain #close Close} the session when the call
+     * ends.
      *
-     * @param end is told why the call has to end, once something that it does is not allowed any more
+     * @param end receives the error that must end the call if the caller loses a permission that the call uses
      */
     public Session lasting(Consumer<BrokerException> end) {
         return sessions.lasting(this, end);
     }
 
-    /** Ends what {@link #lasting} has begun. May be called twice. */
+    /** Stops the periodic permission checks of a session that {@link #lasting} returned. Idempotent. */
     public void close() {
         sessions.ended(this);
     }
 
-    /** {@link PassedOn#HEADER} for the node that serves a call of this caller; empty where nobody signs in. */
+    /**
+     * Returns the value of {@link PassedOn#HEADER} for forwarding this caller's call to another node, or empty if
+     * authentication is off.
+     */
     public Optional<String> passedOn() {
         return sessions.isOn() ? Optional.of(PassedOn.encode(grant.identity(), trail.address())) : Optional.empty();
     }
 
-    /** For what everybody may do who is known. */
+    /** Requires an authenticated caller, for operations that need no particular permission. */
     public void requireUser() {
         grant.requireUser();
     }
 
-    /** Users, tokens and rules. */
+    /** Returns the operations that manage users, tokens, rules and quotas. */
     public AccessAdministration access() {
         return sessions.administration(grant, trail);
     }
@@ -147,12 +153,10 @@ public final class Session {
         return new WatchSession(this, broker);
     }
 
-    /** Who has to sign in at this node. */
+    /** Returns this node's authentication mode. */
     public SignIn signIn() {
         return sessions.mode();
     }
-
-    // --- topics ---
 
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
         grant.require(Operation.CREATE, Kind.TOPIC, name);
@@ -174,7 +178,7 @@ public final class Session {
                 Operation.DELETE, Resource.topic(name), () -> broker.topics().delete(name));
     }
 
-    /** Shredding changes the master key of all topics, so the right to delete this one is not enough. */
+    /** Shredding rotates the master key of all topics, so it also needs {@code alter} on the cluster. */
     public CompletableFuture<Shredded> shredTopic(String name) {
         grant.require(Operation.DELETE, Kind.TOPIC, name);
         return alterCluster(
@@ -183,7 +187,7 @@ public final class Session {
                 () -> broker.shredder().shred(name));
     }
 
-    /** Those that the caller may see, by name. */
+    /** Returns the topics that are visible to the caller, sorted by name. */
     public List<TopicDescription> topics() {
         return broker.topics().list().stream()
                 .filter(description ->
@@ -196,7 +200,7 @@ public final class Session {
         return broker.topics().describe(name);
     }
 
-    /** Of one that an answer is about. */
+    /** Describes a topic that an authorized operation has returned, without another permission check. */
     public TopicDescription describeTopic(Topic topic) {
         return broker.topics().describe(topic);
     }
@@ -206,19 +210,17 @@ public final class Session {
         return broker.status().figures().of(topic);
     }
 
-    // --- how much ---
-
-    /** How long a stream has to read no further, for its caller to keep to their quota. */
+    /** Returns how long a publish stream must stop reading to keep the caller within the publish quota. */
     public long publishPauseNanos() {
         return account == null ? 0 : account.published().waitNanos(grant.quota());
     }
 
-    /** The same for what is sent to a consumer. */
+    /** Returns how long a consume stream must stop sending to keep the caller within the consume quota. */
     public long consumePauseNanos() {
         return account == null ? 0 : account.consumed().waitNanos(grant.quota());
     }
 
-    /** To be told what a consumer is sent. */
+    /** Counts messages that were sent to the caller against the consume quota. */
     public void consumed(int messages, long bytes) {
         if (account != null) {
             account.consumed().add(messages, bytes, grant.quota());
@@ -231,7 +233,7 @@ public final class Session {
         }
     }
 
-    /** For calls that cannot be slowed down. */
+    /** Throws if the caller is over the publish quota. Used for unary calls, which cannot be throttled like streams. */
     public void requireRoomToPublish() {
         if (account != null) {
             account.published().requireRoom(grant.quota());
@@ -244,8 +246,6 @@ public final class Session {
         }
     }
 
-    // --- messages in ---
-
     public CompletableFuture<Published> publish(PublishRequest request) {
         if (request.isDeadLetter()) {
             requireDeadLetters(request.topic());
@@ -257,7 +257,10 @@ public final class Session {
         return broker.publisher().publish(request);
     }
 
-    /** A topic's consumers may publish its dead letters, unless a rule denies it. */
+    /**
+     * Checks the permission to publish dead letters. A consumer of a topic may publish to its dead-letter topic, unless
+     * a rule denies that.
+     */
     private void requireDeadLetters(String topic) {
         String deadLetters = topic + Names.DEAD_LETTER_SUFFIX;
         if (!grant.allows(Operation.CONSUME, Kind.TOPIC, topic)
@@ -271,12 +274,15 @@ public final class Session {
         return broker.batchPublisher().start(opening);
     }
 
-    /** The largest batch that is taken, in bytes. */
+    /** Returns the size of the largest batch that the broker accepts, in bytes. */
     public int batchBytesMax() {
         return broker.batchPublisher().batchBytesMax();
     }
 
-    /** Does not mind the caller's quota: see {@link #requireRoomToPublish} and {@link #publishPauseNanos}. */
+    /**
+     * Counts the batch against the publish quota, but does not enforce the quota. Callers enforce it with
+     * {@link #requireRoomToPublish} or {@link #publishPauseNanos}.
+     */
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
@@ -293,8 +299,6 @@ public final class Session {
         grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
         return broker.publisher().cancel(topic, scheduleId);
     }
-
-    // --- messages out ---
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
         requireNewConsumer(request);
@@ -327,12 +331,12 @@ public final class Session {
         }
     }
 
-    /** A name for a consumer that has none. */
+    /** Generates an id for a consumer that did not supply one. */
     public String newConsumerId() {
         return broker.consumers().newId();
     }
 
-    /** To be told of readers that go away. */
+    /** Returns the detector of stuck consumers, which must be notified when a consumer disconnects. */
     public StuckReaders stuckReaders() {
         return broker.groups().stuckReaders();
     }
@@ -342,7 +346,7 @@ public final class Session {
         return fetch(topic, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
     }
 
-    /** @param memory the caller's budget, as {@link io.mq.core.broker.Reader} asks it */
+    /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.Reader} */
     public CompletableFuture<Fetched> fetch(
             String topic,
             int partition,
@@ -387,8 +391,6 @@ public final class Session {
         }
     }
 
-    // --- consumer groups ---
-
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata) {
         requireCommitter(group, topic);
@@ -407,7 +409,7 @@ public final class Session {
         return broker.groups().commitFed(group, topic, partition, offset, metadata, generation);
     }
 
-    /** In a queue group, a commit settles a message of the topic. */
+    /** A commit also needs {@code consume} on the topic, because in a queue group it settles a message. */
     private void requireCommitter(String group, String topic) {
         grant.require(Operation.CONSUME, Kind.GROUP, group);
         grant.require(Operation.CONSUME, Kind.TOPIC, topic);
@@ -426,15 +428,15 @@ public final class Session {
                         () -> broker.groups().seek(request));
     }
 
-    /** Like {@link #seek}, and tells of the topic too. */
+    /** Like {@link #seek}, but also returns the description of the topic. */
     public CompletableFuture<SoughtTopic> seekTopic(SeekRequest request) {
         return seek(request)
                 .thenApply(partitions -> new SoughtTopic(broker.topics().describe(request.topic()), partitions));
     }
 
     /**
-     * Seeks in those topics of a group that the caller may see, one after the other, by name. Where one fails, those before
-     * it stay moved.
+     * Seeks the group in each of its topics that is visible to the caller, one at a time in name order. If a seek
+     * fails, the earlier seeks are not rolled back.
      */
     public CompletableFuture<List<SoughtTopic>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
         grant.require(Operation.SEEK, Kind.GROUP, group);
@@ -449,14 +451,14 @@ public final class Session {
         });
     }
 
-    /** Those that the caller may see, sorted. */
+    /** Returns the sorted names of the groups that are visible to the caller. */
     public List<String> groups() {
         return broker.groups().names().stream()
                 .filter(name -> grant.sees(Kind.GROUP, name))
                 .toList();
     }
 
-    /** Without the topics that the caller may not see. */
+    /** Describes a group, omitting the topics that are hidden from the caller. */
     public GroupDescription describeGroup(String group) {
         grant.requireSight(Kind.GROUP, group);
         return visiblePartOf(group);
@@ -483,9 +485,7 @@ public final class Session {
                                 () -> broker.groups().delete(group)));
     }
 
-    // --- the cluster ---
-
-    /** To be called before anything is told of this node or its cluster. */
+    /** Must be called before any information about this node or the cluster is returned to the caller. */
     public void requireSightOfCluster() {
         grant.require(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
     }

@@ -5,7 +5,7 @@ import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.TrustedProxies;
 
-/** Who has to sign in, and how names are found. */
+/** The authentication settings of a node. */
 public record SessionConfig(SignIn signIn, CertificateUsers certificateUsers, TrustedProxies proxies) {
 
     public static SessionConfig from(Configuration configuration) {

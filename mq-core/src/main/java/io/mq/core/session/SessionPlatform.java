@@ -6,14 +6,14 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What sessions run on, for tests to have another.
+ * The clocks and the random generator that sessions use, replaceable in tests.
  *
- * @param nanoClock monotonic, for time spans
- * @param random makes secrets
+ * @param nanoClock a monotonic clock for measuring durations
+ * @param random generates secrets
  */
 public record SessionPlatform(InstantSource clock, LongSupplier nanoClock, RandomGenerator random) {
 
-    /** The machine as it is. */
+    /** Returns the system clocks and a secure random generator. */
     public static SessionPlatform real() {
         return new SessionPlatform(InstantSource.system(), System::nanoTime, new SecureRandom());
     }

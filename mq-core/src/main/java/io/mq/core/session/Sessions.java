@@ -30,9 +30,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Signs callers in, whichever door they come to, and has their lasting calls end when they may not go on.
+ * Authenticates gRPC and REST callers and creates their sessions. Also ends long-lived calls whose credentials or
+ * permissions have been revoked.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Sessions {
 
@@ -54,18 +55,15 @@ public final class Sessions {
     private final CreatedTopics createdTopics;
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
-    /** Of everybody where nobody signs in. */
+    /** The session that all callers share if authentication is off. */
     private final Session free;
 
     private final Accounts accounts;
 
-    /** Of calls that last, and how to end each. */
+    /** The sessions of long-lived calls, each with the callback that ends the call. */
     private final Map<Session, Consumer<BrokerException>> lasting = new ConcurrentHashMap<>();
 
-    /**
-     * @param isNode whether a chain of certificates is that of a node of this cluster
-     * @param platform clocks and randomness
-     */
+    /** @param isNode tests whether a certificate chain belongs to a node of this cluster */
     public Sessions(
             Broker broker,
             SessionConfig config,
@@ -90,7 +88,7 @@ public final class Sessions {
         this.free = new Session(this, broker, Grant.FREE, new Trail(Audit.NONE, clock, ""), null);
     }
 
-    /** Whether callers are told from each other at all. */
+    /** Returns whether authentication is enabled, either as optional or as required. */
     public boolean isOn() {
         return mode != SignIn.OFF;
     }
@@ -107,7 +105,7 @@ public final class Sessions {
         return figures;
     }
 
-    /** Of everybody where nobody signs in. */
+    /** Returns the shared session that allows everything. May be called only if authentication is off. */
     public Session unsigned() {
         if (isOn()) {
             throw new IllegalStateException("a call has come past the door");
@@ -115,7 +113,7 @@ public final class Sessions {
         return free;
     }
 
-    /** Of somebody who only asks whether this node is up, and need not sign in for that. */
+    /** Returns an anonymous session for a health probe, which needs no credentials. */
     public Session ofProbe() {
         return isOn() ? ofNobody("") : free;
     }
@@ -143,17 +141,17 @@ public final class Sessions {
         return new Session(this, broker, grant, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
     }
 
-    /** What each active user has done at this node. */
+    /** Returns the usage of each active user on this node. */
     public Collection<Account> accounts() {
         return accounts.all();
     }
 
     /**
-     * Signs a caller in. The session is there at once, except for a password that has not been seen for a while and a JWT with
-     * an unknown key.
+     * Authenticates a caller. The future is already complete unless a password is missing from the cache or a JWT is
+     * signed with an unknown key.
      *
-     * @return fails with {@link Reason#UNAUTHENTICATED} where the credentials are wrong, or {@link Reason#BROKER_BUSY}
-     *     where too many are
+     * @return a future that fails with {@link Reason#UNAUTHENTICATED} if the credentials are invalid, or with
+     *     {@link Reason#BROKER_BUSY} if the attempt is throttled
      */
     public CompletableFuture<Session> signIn(Credentials credentials) {
         if (!isOn()) {
@@ -165,7 +163,8 @@ public final class Sessions {
         } catch (BrokerException e) {
             session = CompletableFuture.failedFuture(e);
         }
-        // A stage that depended on a failed one would wrap each refusal in an exception with a stack trace.
+        // Complete a separate future, because a dependent stage would wrap each failure in a CompletionException with a
+        // costly stack trace.
         CompletableFuture<Session> counted = new CompletableFuture<>();
         var whenCounted = session.handle((signedIn, failure) -> {
             if (failure == null) {
@@ -178,10 +177,10 @@ public final class Sessions {
     }
 
     /**
-     * Counts a connection against the quota of the user who has signed in on it. Calls that another node passes on were counted
-     * there.
+     * Counts a connection against the quota of the session's user. Forwarded calls are skipped, because the forwarding
+     * node has already counted the client's connection.
      *
-     * @throws BrokerException {@link Reason#QUOTA_EXCEEDED} where the user has as many other connections as they may
+     * @throws BrokerException {@link Reason#QUOTA_EXCEEDED} if the user's connection quota is used up
      */
     public void admit(ClientConnection connection, Credentials credentials, Session session) {
         if (session.account() != null && !isFromNode(credentials)) {
@@ -197,7 +196,7 @@ public final class Sessions {
         figures.failed();
         boolean isSentAway = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
         if (!isSentAway) {
-            // Those who guess faster than anybody looks at it would bury all else.
+            // Throttled attempts are not audited, because an attacker could flood the audit log with them.
             audit.add(new Audit.Event(
                     clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, why.getMessage()));
         }
@@ -205,7 +204,7 @@ public final class Sessions {
 
     private CompletableFuture<Session> signInAsGiven(Credentials credentials) {
         if (isFromNode(credentials)) {
-            // A node asks for others, or for nobody: the name in its certificate is no user's.
+            // A node calls either on behalf of a client or anonymously. The name in its certificate is not a user name.
             return CompletableFuture.completedFuture(
                     credentials.passedOn().map(this::ofPassedOn).orElseGet(() -> ofNobody(credentials.address())));
         }
@@ -218,7 +217,7 @@ public final class Sessions {
         return identify(credentials).thenApply(identity -> session(identity, credentials.address()));
     }
 
-    /** The node before has counted and reported whoever it is. */
+    /** Creates the session for a forwarded call. The forwarding node has already counted and logged the sign-in. */
     private Session ofPassedOn(String header) {
         try {
             PassedOn caller = PassedOn.decode(header);
@@ -232,7 +231,10 @@ public final class Sessions {
         }
     }
 
-    /** The forwarding node does not watch a REST call that waits here, so this node must notice a new password. */
+    /**
+     * Binds a forwarded identity to the user's current password, so that a password change ends the call. The
+     * forwarding node does not recheck a REST call that waits on this node.
+     */
     private Identity untilNewPassword(Identity forwarded) {
         return forwarded instanceof Identity.Known known
                 ? policy.user(known.name())
@@ -279,7 +281,7 @@ public final class Sessions {
                 .orElseThrow(Authorization::unknownToken);
     }
 
-    /** The handshake may have been that of an older connection, which a new one resumes without another look. */
+    /** Checks the validity period again, because a resumed TLS session skips certificate validation. */
     private Identity ofCertificate(X509Certificate certificate) {
         Instant end = certificate.getNotAfter().toInstant();
         try {
@@ -329,7 +331,10 @@ public final class Sessions {
         }
     }
 
-    /** Ends streams and waiting calls that are no longer allowed, and removes idle accounts; to be called about once a second. */
+    /**
+     * Ends streams and long polls that are no longer authorized, and removes idle accounts. Must be called about once a
+     * second.
+     */
     public void endLost() {
         accounts.removeIdle(
                 () -> lasting.keySet().stream().map(Session::account).collect(Collectors.toSet()));

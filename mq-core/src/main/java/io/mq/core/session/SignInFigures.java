@@ -6,12 +6,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How signing in goes, and who comes without. Safe for use by any thread. */
+/** Counts anonymous calls, failed sign-ins and denied operations. Thread-safe. */
 public final class SignInFigures {
 
     private static final Logger LOG = System.getLogger(SignInFigures.class.getName());
 
-    /** Enough to find those that have to be changed; more would be a log of its own. */
+    /**
+     * The most anonymous client addresses that are tracked and logged. This is enough to find the clients that still
+     * need credentials, without flooding the log.
+     */
     private static final int ADDRESSES_MAX = 1_000;
 
     private final LongAdder anonymousCalls = new LongAdder();
@@ -34,22 +37,22 @@ public final class SignInFigures {
         refusals.increment();
     }
 
-    /** Calls that came without credentials where those are optional. */
+    /** Returns the number of calls without credentials while authentication is optional. */
     public long anonymousCalls() {
         return anonymousCalls.sum();
     }
 
-    /** Where such calls came from since the start. */
+    /** Returns the addresses from which anonymous calls have arrived since startup. */
     public Set<String> anonymousAddresses() {
         return Set.copyOf(anonymousAddresses);
     }
 
-    /** Credentials that were wrong or not looked at. */
+    /** Returns the number of sign-ins that failed or were throttled. */
     public long failures() {
         return failures.sum();
     }
 
-    /** Operations that no rule allowed. */
+    /** Returns the number of operations that were denied. */
     public long refusals() {
         return refusals.sum();
     }

@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What one caller leaves in the audit. */
+/** Writes the audit events of one caller. */
 final class Trail {
 
     private static final int OBJECT_CHARS_MAX = 500;
@@ -36,7 +36,7 @@ final class Trail {
         add(user, operation.toString(), resource.toString(), Outcome.REFUSED, "");
     }
 
-    /** Does a change and keeps what has become of it. */
+    /** Runs a change and records its outcome in the audit log. */
     <T> CompletableFuture<T> change(String user, String action, String object, Supplier<CompletableFuture<T>> change) {
         CompletableFuture<T> result;
         try {

@@ -11,9 +11,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * What a user has sent, or read, at this node since its start, and whether it is too much for the moment.
+ * Counts the messages and bytes that one user has published, or consumed, on this node, and applies the user's rate
+ * limits to them.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Usage {
 
@@ -48,7 +49,7 @@ public final class Usage {
         }
     }
 
-    /** How long it takes until the user is within both bounds again. */
+    /** Returns the time until the user is within both the message rate and the byte rate again. */
     long waitNanos(Optional<Quota> quota) {
         return quota.isEmpty() ? 0 : Math.max(waitNanos(messageBound, quota.get()), waitNanos(byteBound, quota.get()));
     }
@@ -59,7 +60,7 @@ public final class Usage {
         return perSecond.isEmpty() ? 0 : bucket.waitNanos(perSecond.getAsLong());
     }
 
-    /** @throws BrokerException {@link Reason#QUOTA_EXCEEDED} while it is too much */
+    /** @throws BrokerException {@link Reason#QUOTA_EXCEEDED} if the user is currently over a rate limit */
     void requireRoom(Optional<Quota> quota) {
         if (quota.isEmpty()) {
             return;

@@ -7,20 +7,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Single calls that wait for messages. A permission can be revoked during the wait, so each call is checked again.
+ * Tracks long polls, which are unary calls that wait for messages. A permission can be revoked during the wait, so each
+ * call is authorized again.
  *
- * <p>Safe for use by any thread; nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class WaitingCalls {
 
-    /** The permission check of each unanswered call, by its answer. */
+    /** The permission check of each pending call, keyed by the future of its response. */
     private final Map<CompletableFuture<?>, Runnable> checks = new ConcurrentHashMap<>();
 
     /**
-     * Returns the call's result if the check still passes when it arrives. If the returned future is cancelled or fails, so does the call.
+     * Returns the call's result if the permission check still passes when the result arrives. Cancelling or failing the
+     * returned future also fails the call.
      *
-     * @param check throws a {@link BrokerException} if the caller may not have the result
-     * @param discard receives a result that the caller does not get
+     * @param check throws a {@link BrokerException} if the caller is no longer authorized
+     * @param discard receives a result that is not delivered to the caller
      */
     <T> CompletableFuture<T> guard(CompletableFuture<T> call, Runnable check, Consumer<T> discard) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -44,7 +46,7 @@ final class WaitingCalls {
         return answer;
     }
 
-    /** Fails the calls whose permission is gone. */
+    /** Fails the calls whose permission has been revoked. */
     void endRevoked() {
         checks.forEach(WaitingCalls::failIfRevoked);
     }

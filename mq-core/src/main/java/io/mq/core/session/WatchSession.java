@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Figures, searches and tails as one caller has them: the part of a {@link Session} that only looks. */
+/** The read-only part of a {@link Session}, which authorizes and serves statistics, searches and tails. */
 public final class WatchSession {
     private final Session session;
     private final Broker broker;
@@ -26,7 +26,10 @@ public final class WatchSession {
         this.grant = session.grant();
     }
 
-    /** With only what the caller may see, so that no total tells of the rest. */
+    /**
+     * Returns the current statistics, restricted to the resources that are visible to the caller, so that totals reveal
+     * nothing about other resources.
+     */
     public CompletableFuture<Sample> sample() {
         grant.requireUser();
         return broker.sampler()
@@ -37,7 +40,7 @@ public final class WatchSession {
                         session.seesCluster()));
     }
 
-    /** Of all topics that the caller may see, together. */
+    /** Returns the combined traffic history of all topics that are visible to the caller. */
     public Timeline.Series history() {
         return broker.sampler()
                 .timeline()
@@ -58,7 +61,7 @@ public final class WatchSession {
         return read(query, () -> broker.searches().search(query, window, direction));
     }
 
-    /** As {@link io.mq.core.search.Searches#tail}. */
+    /** Authorizes and calls {@link io.mq.core.search.Searches#tail}. */
     public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
         return read(query, () -> broker.searches().tail(query, last, wait));
     }

@@ -1,2 +1,5 @@
-/** What a caller may do with the broker: every door signs its callers in here, and reaches the broker through their session. */
+/**
+ * Authentication, authorization, quotas and auditing. The gRPC and REST layers authenticate each caller here, and reach
+ * the broker only through the caller's session.
+ */
 package io.mq.core.session;

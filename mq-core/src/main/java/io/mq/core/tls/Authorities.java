@@ -9,12 +9,14 @@ import java.util.Optional;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Those whose certificates are trusted. */
+/** A set of trusted CA certificates. */
 record Authorities(List<X509Certificate> certificates) {
 
     static final Authorities NONE = new Authorities(List.of());
 
-    /** One that is among the others, or that one of them vouches for: whom it signs, they trust. */
+    /**
+     * Returns the first CA of this set that {@code others} also trusts, because it contains the CA or the CA's issuer.
+     */
     Optional<X509Certificate> firstUnder(Authorities others) {
         return certificates.stream()
                 .filter(own -> others.certificates.contains(own)

@@ -21,19 +21,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is in a PEM or PKCS12 file.
+ * The contents of a PEM or PKCS12 file.
  *
- * @param keys private ones
- * @param shown certificates that may belong to a key
- * @param trusted certificates that may be an authority's; a PKCS12 file says which are
+ * @param keys the private keys
+ * @param shown the certificates that can form the chain of a private key
+ * @param trusted the certificates that can serve as trusted CAs; only a PKCS12 file separates the two lists
  */
 record CertificateFile(
         SettingFile file, List<PrivateKey> keys, List<X509Certificate> shown, List<X509Certificate> trusted) {
 
     /**
-     * @param password the file that has it, where one is given
-     * @param passwordKey the setting that names such a file
-     * @throws io.mq.core.error.StartupException where there is no file, or something else in it
+     * @param password the password file, if one is configured
+     * @param passwordKey the key of the setting that names the password file, for error messages
+     * @throws io.mq.core.error.StartupException if the file is unreadable, or is not valid PEM or PKCS12
      */
     static CertificateFile open(SettingFile file, Optional<SettingFile> password, String passwordKey) {
         byte[] bytes = file.bytes();

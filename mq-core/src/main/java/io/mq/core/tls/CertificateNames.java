@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The hosts that a certificate is for: its subject alternative names (RFC 6125), as those who connect take them. */
+/**
+ * Matches host names and IP addresses against a certificate's subject alternative names, as a TLS client does (RFC
+ * 6125).
+ */
 final class CertificateNames {
 
     private static final int DNS_NAME = 2;
@@ -40,7 +43,7 @@ final class CertificateNames {
         }
     }
 
-    /** Nothing is looked up for an address. */
+    /** Compares two IP address literals. Parsing a literal causes no DNS lookup. */
     private static boolean isSame(String address, String host) {
         try {
             return InetAddress.getByName(address).equals(InetAddress.getByName(host));
@@ -49,7 +52,7 @@ final class CertificateNames {
         }
     }
 
-    /** A star stands for one label, the first. */
+    /** Matches a DNS name. A wildcard matches exactly one label, which must be the leftmost. */
     private static boolean covers(String name, String host) {
         String lowerName = name.toLowerCase(Locale.ROOT);
         String lowerHost = host.toLowerCase(Locale.ROOT);

@@ -7,12 +7,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Looks into the files of a node's certificates again and again, on a thread of its own: a slow disk delays nothing else. */
+/**
+ * Polls a node's certificate files for changes. It uses a dedicated thread, so that a slow disk delays no other work.
+ */
 public final class CertificateWatch implements Closeable {
 
     private static final Logger LOG = System.getLogger(CertificateWatch.class.getName());
 
-    /** A look only reads and hashes a few small files. */
+    /** The polling interval. A poll is cheap, because it only reads and hashes a few small files. */
     private static final long SECONDS = 2;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -32,7 +34,7 @@ public final class CertificateWatch implements Closeable {
         return watch;
     }
 
-    /** What goes wrong once must not end the watch. */
+    /** Catches exceptions, which would otherwise cancel the periodic task. */
     private static void refresh(LiveCertificates certificates) {
         try {
             certificates.refresh();

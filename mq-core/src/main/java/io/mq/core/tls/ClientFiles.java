@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The files by which clients are sure of a node, and it of them. */
+/** Loads the files for TLS with clients: the server certificate and the CAs that issue client certificates. */
 final class ClientFiles {
 
     private ClientFiles() {}
 
     /**
-     * Empty where no certificate is given.
+     * Returns the client-facing certificates, or empty if TLS for clients is not configured.
      *
-     * @param forNodes what the nodes of the cluster know each other by
-     * @throws StartupException where only other settings are given, or a file is not what it should be
+     * @param forNodes the certificates for TLS between nodes
+     * @throws StartupException if other TLS settings are given without a certificate, or a file is invalid
      */
     static Optional<LiveCertificates> certificates(Configuration configuration, Optional<LiveCertificates> forNodes) {
         Optional<SettingFile> certificate = SettingFile.of(configuration, TlsSettings.CERTIFICATE);
@@ -56,7 +56,10 @@ final class ClientFiles {
         return CertificateFile.open(file, password, TlsSettings.PASSWORD_FILE.key());
     }
 
-    /** Whoever has a certificate of the nodes' authority is a node, and may do everything. */
+    /**
+     * Loads the client CAs and rejects any CA that the nodes also trust. A certificate from the node CA identifies its
+     * holder as a node, which has all permissions.
+     */
     private static Authorities authorities(CertificateFile file, Optional<LiveCertificates> forNodes) {
         Authorities authorities = file.authorities();
         forNodes.flatMap(nodes -> authorities.firstUnder(nodes.contents().authorities()))

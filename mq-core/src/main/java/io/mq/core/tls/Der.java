@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * As much of DER (X.690) as it takes to put a private key into another frame.
+ * A DER element (X.690). Supports only the parsing and encoding needed to convert a private key to PKCS#8.
  *
- * @param whole tag, length and contents
+ * @param whole the complete encoding, which consists of tag, length and contents
  */
 record Der(int tag, byte[] contents, byte[] whole) {
 
@@ -18,7 +18,7 @@ record Der(int tag, byte[] contents, byte[] whole) {
     static final int OBJECT_IDENTIFIER = 0x06;
     static final int SEQUENCE = 0x30;
 
-    /** The first one that depends on its surroundings: {@code [0]}. */
+    /** The context-specific tag {@code [0]}. */
     static final int CONTEXT_0 = 0xa0;
 
     private static final int LONG_LENGTH = 0x80;
@@ -49,9 +49,9 @@ record Der(int tag, byte[] contents, byte[] whole) {
     }
 
     /**
-     * Those that lie one behind the other.
+     * Parses a series of consecutive elements.
      *
-     * @throws IllegalArgumentException where these bytes are no DER
+     * @throws IllegalArgumentException if the bytes are not valid DER
      */
     static List<Der> allIn(byte[] bytes) {
         List<Der> all = new ArrayList<>();

@@ -16,18 +16,19 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * A private key with its certificate.
+ * A private key with its certificate chain.
  *
- * @param chain that certificate first, then each behind the one that it vouches for
+ * @param chain the key's certificate first, with each certificate followed by its issuer
  */
 record Identity(PrivateKey key, List<X509Certificate> chain) {
 
     private static final char[] NO_PASSWORD = {};
 
     /**
-     * Of certificates in any order.
+     * Builds the chain for a private key from certificates in any order.
      *
-     * @throws io.mq.core.error.StartupException where they are not what goes with one private key
+     * @throws io.mq.core.error.StartupException unless there is exactly one private key and the certificates form a
+     *     chain for it
      */
     static Identity of(CertificateFile certificates, CertificateFile keys) {
         if (keys.keys().size() != 1) {
@@ -72,7 +73,10 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** An authority may be left away, for whoever trusts it has it; where there is more in the file, one is missing. */
+    /**
+     * Rejects a chain with a missing intermediate certificate. The root CA may be omitted, because clients already have
+     * it. But if the chain ends before a root and the file has unused certificates, a link is missing.
+     */
     private static void requireNoGap(X509Certificate last, List<X509Certificate> others, CertificateFile certificates) {
         if (!others.isEmpty() && !vouches(last, last)) {
             throw certificates

@@ -20,25 +20,31 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What one side of TLS connections proves to be, and what the other side has to prove to it. New files count for all
- * connections that are made from then on. Shows nothing of itself.
+ * The reloadable key, certificate chain and trusted CAs of one TLS endpoint. After the files change, new connections
+ * use the new certificates. This class never logs or prints key material.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class LiveCertificates {
 
     private static final Logger LOG = System.getLogger(LiveCertificates.class.getName());
 
-    /** Time enough to have a new certificate made by hand. */
+    /** The earliest warning before a certificate expires. This leaves enough time for a manual renewal. */
     private static final Duration NOTICE_MAX = Duration.ofDays(21);
 
-    /** Automatic renewal usually happens with a third of the lifetime left, so with a quarter left it is overdue. */
+    /**
+     * Expiry warnings start when a quarter of the lifetime is left. Automatic renewal usually happens with a third
+     * left, so it is overdue by then.
+     */
     private static final int LIFETIME_PER_NOTICE = 4;
 
-    /** Once a day with the longest notice. */
+    /** The number of expiry warnings logged during the warning period, which is one a day for {@link #NOTICE_MAX}. */
     private static final int REMINDERS = 21;
 
-    /** A new certificate that starts within this time comes from an issuer whose clock is ahead, which is no problem. */
+    /**
+     * A new certificate that becomes valid within this time is not reported as a problem, since the issuer's clock may
+     * be slightly ahead.
+     */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
     private final String setting;
@@ -50,19 +56,19 @@ public final class LiveCertificates {
 
     private volatile Contents contents;
 
-    /** Why the newest files are not used; empty where they are. */
+    /** The reason why the latest files were rejected, or empty if there is no problem. */
     private volatile Optional<String> refusal = Optional.empty();
 
-    /** Guarded by {@code this}. New contents that are not valid yet; null if there are none. */
+    /** New certificates that are not valid yet, or null. Guarded by {@code this}. */
     private Contents pending;
 
-    /** Guarded by {@code this}. */
+    /** The time of the last expiry warning. Guarded by {@code this}. */
     private Instant reminded = Instant.EPOCH;
 
-    /** @param authorities empty where the other side proves nothing */
+    /** @param authorities the trusted CAs; empty if peers are not asked for a certificate */
     record Contents(Identity identity, Authorities authorities) {
 
-        /** When the first of the certificates expires. */
+        /** Returns the earliest expiry time in the chain. */
         Instant end() {
             return identity.chain().stream()
                     .map(certificate -> certificate.getNotAfter().toInstant())
@@ -70,7 +76,7 @@ public final class LiveCertificates {
                     .orElseThrow();
         }
 
-        /** From when on the first of the certificates is reported as expiring. */
+        /** Returns the earliest time at which a certificate in the chain is due for renewal. */
         Instant renewalDue() {
             return identity.chain().stream()
                     .map(Contents::renewalDue)
@@ -94,9 +100,9 @@ public final class LiveCertificates {
     }
 
     /**
-     * @param setting that names the file with the certificate
-     * @param changes answers what there is, then empty until it is something else; fails as a start does where it is
-     *     nothing of use
+     * @param setting the key of the setting that names the certificate file
+     * @param changes returns the contents on the first call and after each change, and otherwise empty; throws
+     *     {@link StartupException} if the files are invalid
      */
     LiveCertificates(String setting, Supplier<Optional<Contents>> changes, InstantSource clock) {
         this(setting, changes, clock, TlsStage.REQUIRE);
@@ -112,7 +118,9 @@ public final class LiveCertificates {
         trustManager = new RenewableTrustManager(List.of(contents.authorities.trustManager()));
     }
 
-    /** Takes what the files hold, where that has changed. To be called again and again. */
+    /**
+     * Reloads the files if they have changed, and warns if the certificate expires soon. Must be called periodically.
+     */
     public synchronized void refresh() {
         Instant now = clock.instant();
         try {
@@ -167,7 +175,7 @@ public final class LiveCertificates {
         return now.isAfter(renewalDue());
     }
 
-    /** What somebody has to see to soon, in a sentence. */
+    /** Describes a rejected reload or an approaching expiry that the operator must attend to, if there is one. */
     public Optional<String> problem() {
         if (refusal.isPresent()) {
             return refusal;
@@ -186,17 +194,20 @@ public final class LiveCertificates {
         return left.toHours() > 1 ? left.toHours() + " hours" : Math.max(0, left.toMinutes()) + " minutes";
     }
 
-    /** From when on the log and health report the expiry: three weeks before it, or a quarter of the lifetime if that is less. */
+    /**
+     * Returns the time from which the log and the health check warn of the expiry. This is three weeks before the
+     * expiry, or a quarter of the lifetime before it if that is shorter.
+     */
     public Instant renewalDue() {
         return contents.renewalDue();
     }
 
-    /** When the certificate expires, or one that vouches for it. */
+    /** Returns the earliest expiry time in the certificate chain. */
     public Instant end() {
         return contents.end();
     }
 
-    /** For which of the cluster's own connections a node uses these certificates. */
+    /** Returns the TLS rollout stage, which determines the connections between nodes that use these certificates. */
     public TlsStage stage() {
         return stage;
     }
@@ -213,7 +224,7 @@ public final class LiveCertificates {
         return trustManager;
     }
 
-    /** For connections of TLS 1.3 between two who both have this. */
+    /** Returns a context for mutual TLS 1.3 between nodes. */
     public SSLContext context() {
         return context("TLSv1.3", keyManager, trustManager);
     }

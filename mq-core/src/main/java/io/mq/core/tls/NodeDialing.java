@@ -12,14 +12,17 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * How a node connects to the servers of another one, to pass calls on: with its own certificate, asking for the other's,
- * which clients never see.
+ * The client-side TLS setup for forwarding calls to another node's gRPC or HTTP listener. This node presents its node
+ * certificate, and uses SNI to request the peer's node certificate instead of the client-facing one.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class NodeDialing {
 
-    /** What a node asks for in place of the other's host name. No host is called so. Source: RFC 6761, 6.4. */
+    /**
+     * The SNI name that requests the node certificate. No real host can have a name under {@code .invalid} (RFC 6761,
+     * section 6.4).
+     */
     static final String SERVER_NAME = "node.mq.invalid";
 
     private final LiveCertificates certificates;
@@ -42,20 +45,20 @@ public final class NodeDialing {
         return LiveCertificates.context("TLSv1.3", keyManager(), trustManager);
     }
 
-    /** For whoever makes connections by himself. */
+    /** Returns the parameters for code that opens TLS connections directly. */
     public SSLParameters parameters() {
         return asking(new SSLParameters());
     }
 
-    /** Adds to them what makes the other node show the right certificate. */
+    /** Sets the SNI name that makes the peer present its node certificate. */
     public static SSLParameters asking(SSLParameters parameters) {
         parameters.setServerNames(List.of(new SNIHostName(SERVER_NAME)));
         return parameters;
     }
 
     /**
-     * Trusts whom the nodes' authority has signed, at whatever host: any node may serve any call, and a certificate names the
-     * host at which the cluster's own connections arrive, which may be another one.
+     * Trusts any certificate issued by the node CA, without host name verification. Any node may serve any call, and a
+     * node certificate names the cluster address, which can differ from the gRPC or HTTP address.
      */
     private static final class AnyNode extends X509ExtendedTrustManager {
 

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The files by which the nodes of a cluster know each other, and whether the others would take this node's certificate. */
+/**
+ * Loads the keystore and truststore for TLS between nodes, and checks that the other nodes would accept this node's
+ * certificate.
+ */
 public final class NodeFiles {
 
     private static final Setting<Optional<Path>> KEYSTORE = ClusterSettings.TLS_KEYSTORE;
@@ -27,10 +30,10 @@ public final class NodeFiles {
     private NodeFiles() {}
 
     /**
-     * Empty where none of the settings is given.
+     * Returns the node certificates, or empty if TLS between nodes is not configured.
      *
-     * @param address where the others reach the node: what the certificate has to name
-     * @throws StartupException where only some are given, or a file is not what it should be
+     * @param address this node's cluster address, whose host the certificate must name
+     * @throws StartupException if the settings are incomplete or a file is invalid
      */
     public static Optional<LiveCertificates> certificates(Configuration configuration, HostAndPort address) {
         List<SettingFile> given = Stream.of(KEYSTORE, PASSWORD, TRUSTSTORE, TRUSTSTORE_PASSWORD)

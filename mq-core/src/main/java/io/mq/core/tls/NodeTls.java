@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * All TLS of a node, but for the cluster's own connections.
+ * The TLS setup of a node's gRPC and HTTP traffic. Raft and JGroups connections are configured separately.
  *
- * @param server of gRPC and HTTP; empty where both are plain
- * @param dialing to the servers of other nodes; empty where the nodes have no certificates
- * @param forClients the certificate that clients see; empty where they have no TLS
- * @param forNodes the one that the other nodes see
+ * @param server TLS for the gRPC and HTTP listeners; empty if both use only plaintext
+ * @param dialing TLS for forwarding calls to other nodes; empty if there are no node certificates
+ * @param forClients the certificate presented to clients; empty if TLS for clients is off
+ * @param forNodes the certificate presented to other nodes
  */
 public record NodeTls(
         Optional<ServerTls> server,
@@ -30,8 +30,8 @@ public record NodeTls(
     public static final NodeTls NONE = of(Optional.empty(), Optional.empty(), false, true);
 
     /**
-     * @param forNodes what the node shows to the others of its cluster
-     * @throws StartupException where a file is not what it should be, or others are missing
+     * @param forNodes the certificate presented to the other nodes of the cluster
+     * @throws StartupException if a file is invalid or a required setting is missing
      */
     public static NodeTls from(Configuration configuration, Optional<LiveCertificates> forNodes) {
         Optional<LiveCertificates> forClients = ClientFiles.certificates(configuration, forNodes);
@@ -54,7 +54,7 @@ public record NodeTls(
                 takesPlain);
     }
 
-    /** How clients are served, in a sentence. */
+    /** Returns a sentence that describes whether clients are served with TLS. */
     public String description() {
         return forClients
                 .map(certificates -> "gRPC and HTTP are served with TLS%s, as %s"
@@ -64,12 +64,12 @@ public record NodeTls(
                 .orElse("gRPC and HTTP are served without TLS");
     }
 
-    /** Those that are there, to be renewed and to be reported. */
+    /** Returns all configured certificates, for reloading and monitoring. */
     public List<LiveCertificates> certificates() {
         return Stream.of(forClients, forNodes).flatMap(Optional::stream).toList();
     }
 
-    /** What somebody has to see to soon, in sentences. */
+    /** Describes the TLS problems that the operator must attend to. */
     public List<String> problems() {
         Optional<String> unfinished = forNodes.filter(nodes -> nodes.stage().takesPlain())
                 .map(nodes ->

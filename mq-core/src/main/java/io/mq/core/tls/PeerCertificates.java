@@ -11,28 +11,28 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells who somebody is by the certificates that his connection has shown. TLS has checked them, but perhaps for an earlier
- * connection that this one resumes, and the authority for clients was good enough. Here they are checked at each call, which is
- * cheap from the second time on.
+ * Determines from a peer's certificate chain whether the peer is a node of this cluster. A successful handshake does
+ * not prove this, because the handshake also accepts the client CA, and a resumed session skips validation. The chain
+ * is therefore checked on every call, and the result is cached.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class PeerCertificates {
 
-    /** There are fewer nodes than that, but each has many certificates in its life. */
+    /** The capacity of each cache. It far exceeds the number of nodes, because every renewal adds a certificate. */
     private static final int REMEMBERED_MAX = 1_000;
 
-    /** A node's certificate may have been refused only because it was not valid yet. */
+    /** Negative results are cached only briefly, because a node's certificate may just not be valid yet. */
     private static final Duration REFUSAL_LIFE = Duration.ofSeconds(1);
 
     private final Optional<LiveCertificates> forNodes;
     private final InstantSource clock;
     private final Map<X509Certificate, Verdict> known = new ConcurrentHashMap<>();
 
-    /** Clients' chains, which would fail the whole check again at each call. */
+    /** Caches chains that do not belong to a node, so that client calls do not repeat the full validation. */
     private final Map<List<X509Certificate>, Verdict> others = new ConcurrentHashMap<>();
 
-    /** @param by the authorities that were asked */
+    /** @param by the CAs that the chain was validated against */
     private record Verdict(Authorities by, Instant until) {}
 
     PeerCertificates(Optional<LiveCertificates> forNodes, InstantSource clock) {
@@ -41,9 +41,9 @@ public final class PeerCertificates {
     }
 
     /**
-     * Whether it is another node of this one's cluster. Without certificates for nodes nobody is.
+     * Returns whether the chain belongs to a node of this cluster. Always false if there are no node certificates.
      *
-     * @param chain its own certificate first; empty for none
+     * @param chain the peer's certificates, leaf first; may be empty
      */
     public boolean isNode(List<X509Certificate> chain) {
         if (forNodes.isEmpty() || chain.isEmpty()) {
@@ -73,7 +73,7 @@ public final class PeerCertificates {
         verdicts.put(key, verdict);
     }
 
-    /** Whether it has been checked against the present authorities, and has not expired since. */
+    /** Returns whether the chain has already been validated against the current CAs and has not expired since. */
     boolean isKnown(List<X509Certificate> chain) {
         return holds(known.get(chain.get(0)));
     }

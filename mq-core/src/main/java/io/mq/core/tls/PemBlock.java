@@ -7,17 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One object of a PEM file (RFC 7468), between the lines that say what it is.
+ * One block of a PEM file (RFC 7468), delimited by its BEGIN and END lines.
  *
- * @param label such as {@code CERTIFICATE}
- * @param headers of the older form (RFC 1421); empty for none
- * @param contents the object in DER
+ * @param label for example {@code CERTIFICATE}
+ * @param headers the legacy RFC 1421 headers, or empty
+ * @param contents the decoded DER bytes
  */
 record PemBlock(String label, String headers, byte[] contents) {
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
 
-    /** Lines with a colon, and those that go on with the one before. */
+    /** Matches {@code Name: value} header lines, including their continuation lines. */
     private static final Pattern HEADERS = Pattern.compile("\\s*((?:[\\w-]+:.*\\R(?:[ \\t].*\\R)*)*)");
 
     static boolean isIn(String text) {
@@ -25,9 +25,9 @@ record PemBlock(String label, String headers, byte[] contents) {
     }
 
     /**
-     * All in a text, in their order. What stands around them is for people.
+     * Parses all blocks in order, ignoring any text between them.
      *
-     * @throws IllegalArgumentException saying what is wrong with one
+     * @throws IllegalArgumentException if a block is malformed
      */
     static List<PemBlock> allIn(String text) {
         List<PemBlock> blocks = new ArrayList<>();
@@ -50,7 +50,7 @@ record PemBlock(String label, String headers, byte[] contents) {
         Matcher headers = HEADERS.matcher(body);
         int start = headers.lookingAt() ? headers.end() : 0;
         try {
-            // This decoder passes over line ends and blanks, of which the lines of some tools have many.
+            // The MIME decoder skips line breaks and the extra whitespace that some tools write.
             return new PemBlock(
                     label,
                     start == 0 ? "" : headers.group(1),

@@ -15,27 +15,27 @@ import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/** Private keys as PEM files have them: PKCS#8, plain and encrypted, PKCS#1 for RSA and SEC1 for elliptic curves. */
+/** Parses PEM private keys in the formats PKCS#8 (plain or encrypted), PKCS#1 (RSA) and SEC1 (elliptic curves). */
 final class PrivateKeys {
 
-    /** Those of TLS certificates. */
+    /** The key algorithms that TLS certificates use. */
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
     private static final byte[] VERSION_0 = Der.of(Der.INTEGER, new byte[1]).whole();
 
-    /** 1.2.840.113549.1.1.1 with the NULL that belongs to it. */
+    /** The DER encoding of the RSA OID 1.2.840.113549.1.1.1, followed by its NULL parameter. */
     private static final byte[] RSA = {
         0x06, 0x09, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00
     };
 
-    /** 1.2.840.10045.2.1, which the curve follows. */
+    /** The DER encoding of the EC OID 1.2.840.10045.2.1. The curve must be appended as its parameter. */
     private static final byte[] ELLIPTIC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
 
     private static final String SAME_KEY_ANEW = "convert it by 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW'";
 
     private PrivateKeys() {}
 
-    /** What is wrong with a key, and what to do about it. Has nothing of the key in it. */
+    /** Thrown when a key cannot be loaded. Carries a remedy for the operator, and never contains key material. */
     static final class UnusableKeyException extends Exception {
 
         private final String remedy;
@@ -55,8 +55,8 @@ final class PrivateKeys {
     }
 
     /**
-     * @param all the file's, one of which may name the curve
-     * @param password for an encrypted key
+     * @param all all blocks of the file, one of which may specify the elliptic curve
+     * @param password the password for an encrypted key
      */
     static PrivateKey of(PemBlock block, List<PemBlock> all, Optional<char[]> password) throws UnusableKeyException {
         if (block.headers().contains("ENCRYPTED")) {
@@ -79,7 +79,7 @@ final class PrivateKeys {
         }
     }
 
-    /** PKCS#8 (RFC 5958): the algorithm, and then the key in the algorithm's own form. */
+    /** Wraps an algorithm-specific key in a PKCS#8 structure (RFC 5958). */
     private static byte[] framed(byte[] algorithm, byte[] key) {
         return Der.of(
                         Der.SEQUENCE,
@@ -89,7 +89,10 @@ final class PrivateKeys {
                 .whole();
     }
 
-    /** The curve stands in the key (RFC 5915), or in a block of its own before that. */
+    /**
+     * Builds the algorithm identifier of an EC key. The curve is specified in the key (RFC 5915), or in a separate
+     * {@code EC PARAMETERS} block.
+     */
     private static byte[] elliptic(PemBlock block, List<PemBlock> all) throws UnusableKeyException {
         Stream<byte[]> inKey = Der.allIn(block.contents()).stream()
                 .flatMap(key -> Der.allIn(key.contents()).stream())
@@ -111,7 +114,8 @@ final class PrivateKeys {
         }
         try {
             EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(contents);
-            // The name that the object itself gives stands for all ways of this kind, and is none that the JDK takes.
+            // For PBES2, getAlgName() may return the generic name or an OID, which the JDK does not accept as a cipher
+            // name. The parameters give the specific algorithm.
             String algorithm = encrypted.getAlgName().startsWith("PBES2")
                             || encrypted.getAlgName().startsWith("1.")
                     ? encrypted.getAlgParameters().toString()
@@ -138,7 +142,7 @@ final class PrivateKeys {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             } catch (InvalidKeySpecException e) {
-                // Then it is one of the others.
+                // Try the next algorithm.
             } catch (NoSuchAlgorithmException e) {
                 throw new IllegalStateException(e);
             }

@@ -7,12 +7,15 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Shows the newest certificate in each new handshake, to whoever was given this manager once. */
+/** A key manager whose key can be replaced at runtime. Each new handshake presents the latest certificate. */
 final class RenewableKeyManager extends X509ExtendedKeyManager {
 
     private volatile Keys keys;
 
-    /** A handshake that has begun ends with the keys that it began with. */
+    /**
+     * One generation of keys. Aliases carry the generation number, and the previous generation is kept, so that a
+     * handshake in progress finishes with the key that it started with.
+     */
     private record Keys(int number, X509ExtendedKeyManager manager, Keys before) {
 
         String name(String alias) {

@@ -8,17 +8,17 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts whom any of others trusts, and the newest of them in each new handshake. */
+/** A trust manager that accepts a chain if any of its delegates does. The delegates can be replaced at runtime. */
 final class RenewableTrustManager extends X509ExtendedTrustManager {
 
     private volatile List<X509ExtendedTrustManager> current;
 
-    /** One of the checks that a manager is asked for. */
+    /** A trust check to run against one delegate. */
     private interface Check {
         void by(X509ExtendedTrustManager manager) throws CertificateException;
     }
 
-    /** @param first one or more */
+    /** @param first the initial delegates; must not be empty */
     RenewableTrustManager(List<X509ExtendedTrustManager> first) {
         current = first;
     }

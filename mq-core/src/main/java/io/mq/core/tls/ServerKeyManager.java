@@ -10,7 +10,10 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Shows a node's certificate to the other nodes, which ask for it by a name of their own, and another one to clients. */
+/**
+ * Selects the server certificate by SNI. Peers that request {@link NodeDialing#SERVER_NAME} get the node certificate,
+ * and all others get the client-facing certificate.
+ */
 final class ServerKeyManager extends X509ExtendedKeyManager {
 
     private static final String NODE = "node:";
@@ -18,7 +21,7 @@ final class ServerKeyManager extends X509ExtendedKeyManager {
     private final Optional<X509ExtendedKeyManager> forClients;
     private final Optional<X509ExtendedKeyManager> forNodes;
 
-    /** Needs one of the two, which then serves all. */
+    /** At least one key manager must be present. If only one is, it serves all peers. */
     ServerKeyManager(Optional<X509ExtendedKeyManager> forClients, Optional<X509ExtendedKeyManager> forNodes) {
         this.forClients = forClients;
         this.forNodes = forNodes;

@@ -9,20 +9,23 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS of the servers that clients call, and other nodes on their behalf. Both may show a certificate; who has shown one is
- * told by {@link PeerCertificates}.
+ * The TLS setup of the gRPC and HTTP listeners, which serve both clients and forwarding nodes. Either kind of peer may
+ * present a certificate, and {@link PeerCertificates} tells them apart.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ServerTls {
 
-    /** The first byte of a connection with TLS; none without begins so. Source: RFC 8446, 5.1. */
+    /**
+     * The first byte of every TLS connection (RFC 8446, section 5.1). No plaintext HTTP or gRPC connection starts with
+     * it.
+     */
     public static final byte HANDSHAKE = 22;
 
-    /** In the order in which they are preferred. */
+    /** The enabled protocols, in order of preference. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
-    /** Those that encrypt and authenticate at once, with keys that nobody learns later (RFC 9325, 4.2). */
+    /** Only AEAD cipher suites with forward secrecy are enabled (RFC 9325, section 4.2). */
     public static final List<String> CIPHERS = List.of(
             "TLS_AES_128_GCM_SHA256",
             "TLS_AES_256_GCM_SHA384",
@@ -34,10 +37,12 @@ public final class ServerTls {
             "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-    /** A client that comes back within this is not asked for its certificate again. */
+    /**
+     * The TLS session timeout. A client that resumes a session within this time does not send its certificate again.
+     */
     public static final int SESSION_SECONDS = 300;
 
-    /** Of clients that do not keep their session's state themselves; each has some KiB. */
+    /** The size of the session cache, used for clients without session tickets. Each session takes a few KiB. */
     public static final int SESSIONS_MAX = 1_000;
 
     private final X509ExtendedKeyManager keyManager;
@@ -45,9 +50,9 @@ public final class ServerTls {
     private final boolean takesPlain;
 
     /**
-     * Needs one of the two certificates.
+     * At least one of {@code forClients} and {@code forNodes} must be present.
      *
-     * @param trusted whose certificates are taken
+     * @param trusted the trust managers for peer certificates
      */
     ServerTls(
             Optional<LiveCertificates> forClients,
@@ -60,7 +65,7 @@ public final class ServerTls {
         this.takesPlain = takesPlain;
     }
 
-    /** Whether connections without TLS are served as well, at the same address. */
+    /** Returns whether plaintext connections are also accepted on the same port. */
     public boolean takesPlain() {
         return takesPlain;
     }
@@ -69,7 +74,10 @@ public final class ServerTls {
         return keyManager;
     }
 
-    /** Empty where nobody is asked for a certificate. Else everybody is, and nobody needs one. */
+    /**
+     * Returns the trust manager for peer certificates, or empty if none are requested. If it is present, every peer is
+     * asked for a certificate, but may connect without one.
+     */
     public Optional<X509ExtendedTrustManager> trustManager() {
         return trustManager;
     }
@@ -82,7 +90,7 @@ public final class ServerTls {
         return context;
     }
 
-    /** For each engine of the context. */
+    /** Returns the parameters to apply to each {@code SSLEngine} created from {@link #context}. */
     public SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters(CIPHERS.toArray(String[]::new), PROTOCOLS.toArray(String[]::new));
         parameters.setUseCipherSuitesOrder(true);

@@ -11,17 +11,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file that a setting names. Its text is the setting and the path, never what is in it. */
+/**
+ * A certificate, key or password file that a setting names. {@link #toString} returns the setting and the path, never
+ * the contents.
+ */
 record SettingFile(Setting<Optional<Path>> setting, Path path) {
 
-    /** Many authorities have room in it; whoever names a disk or a log by mistake is told so. */
+    /** Large enough for a big CA bundle, while rejecting a device or log file that was named by mistake. */
     private static final int BYTES_MAX = 4 << 20;
 
     static Optional<SettingFile> of(Configuration configuration, Setting<Optional<Path>> setting) {
         return configuration.get(setting).map(path -> new SettingFile(setting, path));
     }
 
-    /** @throws StartupException where it cannot be read */
+    /** @throws StartupException if the file is unreadable or too large */
     byte[] bytes() {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -37,7 +40,7 @@ record SettingFile(Setting<Optional<Path>> setting, Path path) {
         }
     }
 
-    /** The password in it, without the line end that an editor or echo puts behind it. */
+    /** Reads the file as a password, removing the trailing newline that editors and {@code echo} add. */
     char[] password() {
         return ConfigText.decode(bytes()).replaceFirst("\\R\\z", "").toCharArray();
     }
@@ -46,7 +49,7 @@ record SettingFile(Setting<Optional<Path>> setting, Path path) {
         return bad(complaint, remedy, null);
     }
 
-    /** @param remedy what to do next */
+    /** @param remedy tells the operator how to fix the problem */
     StartupException bad(String complaint, String remedy, Exception cause) {
         return new StartupException(
                 StartupFailure.BAD_CONFIGURATION, "%s %s; %s".formatted(this, complaint, remedy), cause);

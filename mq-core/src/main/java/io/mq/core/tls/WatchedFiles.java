@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Files that are read again when there is something else in them. */
+/** Parses a set of files again whenever their contents change. */
 final class WatchedFiles<T> implements Supplier<Optional<T>> {
 
     private final List<SettingFile> files;
@@ -16,13 +16,13 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
 
     private byte[] digest = {};
 
-    /** @param reader throws a {@link StartupException} where a file is not what it should be */
+    /** @param reader parses the files, and throws a {@link StartupException} if one is invalid */
     WatchedFiles(List<SettingFile> files, Supplier<T> reader) {
         this.files = files;
         this.reader = reader;
     }
 
-    /** Empty where the files are as they were at the last call, whatever came of that. */
+    /** Returns the parsed files, or empty if they have not changed since the last call, even if that call failed. */
     @Override
     public Optional<T> get() {
         byte[] latest = digest();
@@ -33,7 +33,10 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
         return Optional.of(reader.get());
     }
 
-    /** Times of files would not do: some tools keep them, and two changes may have the same one. */
+    /**
+     * Hashes the contents. Modification times are unreliable, because some tools preserve them and two changes can
+     * share one timestamp.
+     */
     private byte[] digest() {
         try {
             MessageDigest all = MessageDigest.getInstance("SHA-256");
@@ -42,7 +45,7 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
             }
             return all.digest();
         } catch (StartupException e) {
-            // Reading the contents tells what is wrong.
+            // Treat an unreadable file as a change, so that the reader runs and reports the error.
             return new byte[] {0};
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);

@@ -1,2 +1,5 @@
-/** Certificates, private keys and authorities in the files that the settings name, and TLS with them, renewed while it is used. */
+/**
+ * Loads certificates, private keys and CAs from the configured files, sets up TLS with them, and reloads them at
+ * runtime.
+ */
 package io.mq.core.tls;
