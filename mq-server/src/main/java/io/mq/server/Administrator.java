@@ -4,16 +4,16 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * Somebody who may do everything, made from outside. The node knows the hash alone.
+ * An administrator account that {@code mq secure} creates. The node receives only the password hash.
  *
- * @param password shown to people once
+ * @param password shown to the operator once, and never stored
  */
 record Administrator(String name, String password, String hash) {
 
-    /** None that is taken for another one. */
+    /** The password alphabet, without easily confused characters such as 0 and o. */
     private static final String LETTERS = "23456789abcdefghjkmnpqrstuvwxyz";
 
-    /** 118 bits. */
+    /** Gives 118 bits of entropy. */
     private static final int PASSWORD_CHARS = 24;
 
     private static final int ID_BYTES = 16;
@@ -25,7 +25,10 @@ record Administrator(String name, String password, String hash) {
                 .toString();
     }
 
-    /** What the node reads at its next start. The id is another one each time: it tells the node what it has done. */
+    /**
+     * Returns the contents of the file that the node reads at its next start. A random id lets the node recognize a
+     * file that it has already applied.
+     */
     String properties() {
         byte[] id = new byte[ID_BYTES];
         new SecureRandom().nextBytes(id);

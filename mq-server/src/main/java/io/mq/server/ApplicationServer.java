@@ -11,20 +11,20 @@ import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** Payara Micro, and in it the application. */
+/** Boots Payara Micro, and deploys and stops the mq application in it. */
 final class ApplicationServer {
 
     private static final String APPLICATION = "mq";
 
     private static final String MICRO = "fish.payara.micro.impl.PayaraMicroImpl";
 
-    /** Requests that are worked on at a time; none of them waits for a disk or a client on its thread. */
+    /** The size of the HTTP thread pool. A small pool is enough, because requests never block on a disk or a client. */
     private static final int HTTP_THREADS_MAX = 32;
 
-    /** What comes before a request's body. */
+    /** The maximum size of the request line and headers. */
     private static final int HTTP_HEAD_BYTES_MAX = 1 << 18;
 
-    /** By which the application wants to be told about HTTP: {@code io.mq.web.HttpMXBean}. */
+    /** The JMX name of {@code io.mq.web.HttpMXBean}, through which the application is notified of a shutdown. */
     private static final String APPLICATION_HTTP = "io.mq:type=Http";
 
     private static final String CONFIG = "configs.config.server-config.";
@@ -37,7 +37,7 @@ final class ApplicationServer {
         this.runtime = runtime;
     }
 
-    /** Boots without any application: one that is deployed during the boot, as an EAR, brings Micro down. */
+    /** Boots Payara Micro without an application, because deploying an EAR during the boot crashes it. */
     static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
             throws IOException, StartupFailedException {
         PayaraMicroBoot micro = load(ServerClasses.unpack(directory.unpacked()));
@@ -71,29 +71,31 @@ final class ApplicationServer {
     private static void configure(AdminCommandRunner commands, HttpAddress http) {
         List<String> settings = List.of(
                 CONFIG + "network-config.network-listeners.network-listener.http-listener.address=" + http.listenHost(),
-                // So that paths that are no UTF-8, and bodies where none are taken, are refused by who says why.
+                // Let non-UTF-8 paths, unexpected request bodies and TRACE reach the application, which rejects them
+                // with a useful error message.
                 HTTP + "uri-encoding=ISO-8859-1",
                 HTTP + "allow-payload-for-undefined-http-methods=true",
                 HTTP + "trace-enabled=true",
-                // A message's headers may come in the query, each byte as three characters.
+                // Message headers may be sent in the query string, where percent-encoding can triple their size.
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
                 // The default of 4 KiB is too small for a JWT with many groups.
                 HTTP + "http2-max-header-list-size-in-bytes=" + HTTP_HEAD_BYTES_MAX,
-                // Responses are handed to this pool, which must not reject them. The application limits the requests.
+                // Responses are completed on this pool, so it must not reject tasks. The application limits the number
+                // of requests.
                 CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,
-                // The application answers /metrics itself.
+                // Move Payara's metrics endpoint aside, because the application serves /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
-                // All modules with beans say so. Without this, all libraries are searched for beans, a sixth of the
-                // start.
+                // Every module with beans has a beans.xml. Scanning all other libraries would take a sixth of the
+                // startup time.
                 CONFIG + "cdi-service.enable-implicit-cdi=false",
                 CONFIG + "phone-home-runtime-configuration.enabled=false");
         settings.forEach(setting -> commands.run("set", setting));
     }
 
-    /** @throws StartupFailedException with what the application says, where it says something */
+    /** @throws StartupFailedException with the application's own error message, if it reported one */
     void deploy(Path ear) throws StartupFailedException {
         boolean isDeployed = runtime.deploy(APPLICATION, "", ear.toFile());
-        // A deployment that failed may well count as done.
+        // Payara may report a failed deployment as successful.
         StartupReport.requireNoFailure();
         if (!isDeployed || StartupReport.find("grpc").isEmpty()) {
             throw new StartupFailedException(
@@ -101,7 +103,7 @@ final class ApplicationServer {
         }
     }
 
-    /** Stops the application, which finishes what it has begun, then the server. */
+    /** Undeploys the application, which first finishes its calls in progress, and then shuts down Payara. */
     void stop() throws BootstrapException {
         try {
             ManagementFactory.getPlatformMBeanServer().invoke(new ObjectName(APPLICATION_HTTP), "closing", null, null);

@@ -23,19 +23,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Two authorities in a folder of their own, and what they sign. They are never the same one: whoever has a certificate of
- * the nodes' authority is a node.
+ * The two certificate authorities (CAs) that {@code mq secure} uses to issue certificates, stored in their own
+ * directory. Clients and nodes need separate CAs, because any certificate from the node CA identifies its holder as a
+ * node.
  *
  * <table>
  * <caption>Layout</caption>
- * <tr><td>{@code clients.p12}</td><td>signs what a node shows to clients</td></tr>
- * <tr><td>{@code nodes.p12}</td><td>signs what a node shows to other nodes</td></tr>
- * <tr><td>{@code password}</td><td>of both</td></tr>
+ * <tr><td>{@code clients.p12}</td><td>the CA for client-facing server certificates and client certificates</td></tr>
+ * <tr><td>{@code nodes.p12}</td><td>the CA for the certificates that nodes present to each other</td></tr>
+ * <tr><td>{@code password}</td><td>the password of both keystores</td></tr>
  * </table>
  */
 final class Authorities implements Closeable {
 
-    /** Whom an authority signs for. */
+    /** Selects the client CA or the node CA. */
     enum Purpose {
         CLIENTS("clients", "serverAuth"),
         NODES("nodes", "serverAuth,clientAuth");
@@ -54,10 +55,10 @@ final class Authorities implements Closeable {
     }
 
     /**
-     * A certificate with its key.
+     * An issued certificate with its private key.
      *
-     * @param identity both, as PEM
-     * @param authority the certificate of who has signed it, as PEM
+     * @param identity the certificate and the key, in PEM format
+     * @param authority the certificate of the issuing CA, in PEM format
      */
     record Signed(String identity, String authority, Instant end) {}
 
@@ -70,15 +71,15 @@ final class Authorities implements Closeable {
 
     private static final String AUTHORITY_DAYS = "3650";
 
-    /** The most that all clients take; some refuse a certificate that is valid for longer. */
+    /** Some TLS clients reject a certificate with a longer validity period. */
     private static final String CERTIFICATE_DAYS = "825";
 
-    /** For clocks that are behind. */
+    /** Certificates are backdated by a day to tolerate clock skew. */
     private static final String START = "-1d";
 
     private final Path folder;
 
-    /** Where new ones are to be; empty for those that have been somewhere before. */
+    /** The final directory of newly created CAs; empty for CAs that already existed. */
     private final Optional<Path> target;
 
     private Authorities(Path folder, Optional<Path> target) {
@@ -86,7 +87,7 @@ final class Authorities implements Closeable {
         this.target = target;
     }
 
-    /** Makes new ones, which are gone after {@link #close} unless they are to be {@link #keep kept}. */
+    /** Creates new CAs in a temporary directory. {@link #close} deletes them unless {@link #keep} was called. */
     static Authorities create(Path target) throws IOException, InterruptedException, StartupFailedException {
         if (Files.exists(target)) {
             throw new StartupFailedException(
@@ -106,7 +107,7 @@ final class Authorities implements Closeable {
 
     private void fill() throws IOException, InterruptedException, StartupFailedException {
         PrivateFiles.write(folder.resolve(PASSWORD), randomHex(PASSWORD_BYTES));
-        // Tells these two from others of the same machine.
+        // A random suffix distinguishes these CAs from those created by other runs.
         String mark = randomHex(NAME_BYTES);
         List<List<String>> runs = new ArrayList<>();
         for (Purpose purpose : Purpose.values()) {
@@ -134,7 +135,7 @@ final class Authorities implements Closeable {
         }
     }
 
-    /** @throws StartupFailedException where a folder does not hold what an earlier run has made */
+    /** @throws StartupFailedException if the directory does not contain the CAs of an earlier run */
     static Authorities open(Path folder) throws StartupFailedException {
         for (String file : List.of(PASSWORD, Purpose.CLIENTS.store(), Purpose.NODES.store())) {
             if (!Files.isReadable(folder.resolve(file))) {
@@ -157,16 +158,16 @@ final class Authorities implements Closeable {
         List<String> arguments = new ArrayList<>(List.of("-genkeypair", "-alias", alias, "-dname", name));
         arguments.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-startdate", START, "-validity", days));
         arguments.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
-        // Arguments of a process are seen by all users of the machine.
+        // Pass the password in a file, because process arguments are visible to all users of the machine.
         arguments.addAll(List.of("-storepass:file", folder.resolve(PASSWORD).toString()));
         arguments.addAll(further);
         return arguments;
     }
 
     /**
-     * Makes what a node shows to clients, and what it shows to other nodes.
+     * Issues a node's two certificates, one to present to clients and one to present to other nodes.
      *
-     * @param workshop an empty private folder; what is left in it is of no use
+     * @param workshop an empty private scratch directory, which can be deleted afterwards
      */
     Map<Purpose, Signed> signNode(HostNames hosts, Path workshop)
             throws IOException, InterruptedException, StartupFailedException {
@@ -182,7 +183,7 @@ final class Authorities implements Closeable {
         return all;
     }
 
-    /** Makes what a client shows to nodes; the certificate is for the user's name. */
+    /** Issues a client certificate with the user name as its common name. */
     Signed signClient(String user, Path workshop) throws IOException, InterruptedException, StartupFailedException {
         Keytool.run(List.of(signing(Purpose.CLIENTS, user, List.of("eku=clientAuth"), workshop)));
         return read(workshop.resolve(Purpose.CLIENTS.store()));
@@ -190,7 +191,7 @@ final class Authorities implements Closeable {
 
     private List<String> signing(Purpose purpose, String name, List<String> extensions, Path workshop)
             throws IOException {
-        // keytool signs for the store that the authority is in.
+        // keytool writes the new key to the keystore that contains the signer, so work on a copy.
         Path copy = Files.copy(folder.resolve(purpose.store()), workshop.resolve(purpose.store()));
         List<String> further = new ArrayList<>(List.of("-signer", AUTHORITY, "-ext", "ku:c=digitalSignature"));
         extensions.forEach(extension -> further.addAll(List.of("-ext", extension)));
@@ -226,7 +227,7 @@ final class Authorities implements Closeable {
         }
     }
 
-    /** Where new ones are; empty for others. */
+    /** Returns the directory of newly created CAs, or empty if existing CAs were opened. */
     Optional<Path> created() {
         return target;
     }

@@ -8,8 +8,8 @@ import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
 
 /**
- * Keeps the optimizing compiler away from code that only a start runs. It would spend as much processor time on that code
- * as the start itself takes, and be ready when nobody needs it any more.
+ * Excludes startup-only code from the optimizing JIT compiler. Compiling that code would use as much CPU as the startup
+ * itself, and would finish only after the code is no longer needed.
  */
 final class BootCompilation {
 
@@ -27,8 +27,8 @@ final class BootCompilation {
                             new Object[] {new String[] {'"' + directives.toString() + '"'}},
                             new String[] {String[].class.getName()});
         } catch (JMException | JMRuntimeException e) {
-            // Other virtual machines have no such directives, and HotSpot takes no path with a quote. The start is
-            // slower then.
+            // Other JVMs do not support compiler directives, and HotSpot rejects a path that contains a quote. The only
+            // consequence is a slower startup.
             return;
         }
     }

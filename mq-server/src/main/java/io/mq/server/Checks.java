@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Runs the application's own checks before the application server boots. */
+/** Runs the application's preflight checks before the application server boots. */
 final class Checks {
 
     private static final String PREFLIGHT = "io.mq.core.broker.Preflight";
@@ -13,7 +13,7 @@ final class Checks {
 
     /**
      * @return the settings that the launcher needs, by key
-     * @throws StartupFailedException naming the first obstacle
+     * @throws StartupFailedException describing the first check that failed
      */
     static Map<String, String> run() throws StartupFailedException, IOException {
         Map<String, String> resolved = new HashMap<>();

@@ -8,15 +8,15 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
 /**
- * Lets through what an operator of mq wants to read: everything that mq logs, warnings of everything else, and nothing of
- * HTTP clients that go away in the middle of a request, or do not speak HTTP. Levels in the configuration do not do it,
- * since the application server sets those of its own loggers itself.
+ * Filters the console log down to mq's own messages and the warnings and errors of other components. It also drops
+ * errors caused by HTTP clients that disconnect mid-request or do not speak HTTP. Log levels cannot achieve this,
+ * because the application server overrides the levels of its own loggers.
  */
 public final class ConsoleFilter implements Filter {
 
     private static final String OWN = "io.mq";
 
-    /** What reads from and writes to the sockets of HTTP clients. */
+    /** The packages that perform socket I/O for HTTP clients. */
     private static final List<String> HTTP_SOCKETS =
             List.of("org.glassfish.grizzly.nio.", "org.glassfish.grizzly.ssl.");
 
@@ -28,7 +28,10 @@ public final class ConsoleFilter implements Filter {
                 && !isNoHttp(record);
     }
 
-    /** As where a client begins with TLS before the node is up so far, and for each of its attempts. */
+    /**
+     * Matches the error logged for non-HTTP input, such as each TLS handshake that arrives before the node has enabled
+     * TLS.
+     */
     private static boolean isNoHttp(LogRecord record) {
         return record.getThrown() instanceof IllegalStateException thrown
                 && String.valueOf(thrown.getMessage()).startsWith("Unknown protocol");
@@ -37,7 +40,7 @@ public final class ConsoleFilter implements Filter {
     private static boolean isClientGone(LogRecord record) {
         Throwable cause = record.getThrown();
         if (cause == null) {
-            // The application server writes some stack traces into the text.
+            // The application server embeds some stack traces in the message text.
             return HTTP_SOCKETS.stream()
                     .anyMatch(name -> String.valueOf(record.getMessage()).contains("at " + name));
         }

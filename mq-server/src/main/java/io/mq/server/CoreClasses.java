@@ -15,15 +15,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The application's core, for what runs without the application server. It is in a class loader that goes away again: on
- * the launcher's class path, these classes would come before those of the application itself.
+ * Loads mq-core in a temporary class loader, for code that runs without the application server. On the launcher's own
+ * class path, these classes would shadow the copies in the deployed application.
  */
 final class CoreClasses implements Closeable {
 
-    /** Where the assembly puts them in the jar. */
+    /** The location of the core classes in the launcher's jar. */
     private static final String CLASSES = "mq/core/";
 
-    /** The jars of the application with the checkpoint store and Derby. */
+    /** Matches the jars in the EAR that contain the checkpoint store and Derby. */
     private static final Pattern STORE_JARS = Pattern.compile("mq-ejb\\.jar|lib/derby\\w*\\.jar");
 
     private final URLClassLoader loader;
@@ -36,7 +36,7 @@ final class CoreClasses implements Closeable {
         return open(List.of());
     }
 
-    /** The core with the checkpoint store, whose jars are unpacked to temporary files. */
+    /** Loads the core together with the checkpoint store, whose jars are extracted to temporary files. */
     static CoreClasses openWithStore() throws StartupFailedException, IOException {
         List<URL> jars = new ArrayList<>();
         try (ZipInputStream ear = new ZipInputStream(RuntimeDirectory.resource("mq/mq.ear"))) {
@@ -69,7 +69,7 @@ final class CoreClasses implements Closeable {
         }
     }
 
-    /** Calls a static method whose parameters and result are types of the JDK. */
+    /** Calls a static method by reflection. Its parameters and result must be JDK types. */
     Object call(String className, String method, Object... arguments) throws StartupFailedException {
         Class<?>[] types = new Class<?>[arguments.length];
         for (int i = 0; i < arguments.length; i++) {

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What a started node says: where it is, and what to try next. */
+/** Prints the startup banner, with the node's addresses and example commands. */
 final class Greeting {
 
-    /** In Basic, as curl sends it. */
+    /** The grpcurl option for Basic authentication, equivalent to curl's {@code -u}. */
     private static final String GRPC_USER = " -H \"authorization: Basic $(printf USER:PASSWORD | base64)\"";
 
     private Greeting() {}
@@ -42,7 +42,7 @@ final class Greeting {
         out.flush();
     }
 
-    /** The one that 'mq secure' has made, or a name for another one. */
+    /** Returns the path of the CA certificate created by {@code mq secure}, or a placeholder if there is none. */
     private static String authority() {
         Path made = Path.of(StartupReport.find("data").orElse(""), "security", "ca.pem");
         return Files.exists(made) ? "'%s'".formatted(made) : "AUTHORITY.pem";

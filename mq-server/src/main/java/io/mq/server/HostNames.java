@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Names and addresses by which clients and other nodes reach a node: what its certificates are for.
+ * The host names and IP addresses of a node, which become the subject alternative names of its certificates.
  *
- * @param hosts without doubles, in the order in which people see them
+ * @param hosts without duplicates, in display order
  */
 record HostNames(List<String> hosts) {
 
@@ -31,7 +31,7 @@ record HostNames(List<String> hosts) {
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
-    /** A star may stand for the first label, and the last one is no number. */
+    /** Matches a DNS name. The first label may be a wildcard, and the name must not be purely numeric. */
     private static final Pattern NAME = Pattern.compile(
             "(?=.{1,253}$)(?:\\*\\.)?(?:[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?\\.)*(?=.*[A-Za-z])[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
@@ -39,7 +39,7 @@ record HostNames(List<String> hosts) {
         return new HostNames(List.copyOf(new LinkedHashSet<>(hosts)));
     }
 
-    /** What the machine says of itself; nobody is asked over the network. */
+    /** Returns this machine's host name and interface addresses, without any DNS lookup. */
     static HostNames ofThisMachine() throws SocketException {
         List<String> hosts = new ArrayList<>(LOOPBACK);
         ownName().flatMap(HostNames::find).ifPresent(hosts::add);
@@ -55,7 +55,7 @@ record HostNames(List<String> hosts) {
         return of(hosts);
     }
 
-    /** The JDK would look up the name's address along with the name. */
+    /** Reads the host name directly, because {@link InetAddress#getLocalHost} would also perform a DNS lookup. */
     private static Optional<String> ownName() {
         try {
             return Optional.of(Files.readString(KERNEL_HOST_NAME).strip());
@@ -68,7 +68,9 @@ record HostNames(List<String> hosts) {
         return of(Stream.concat(hosts.stream(), further.stream()).toList());
     }
 
-    /** The host as certificates have it; empty where the text is no name and no address. */
+    /**
+     * Normalizes a host for use in a certificate. Returns empty if the text is neither a DNS name nor an IP address.
+     */
     static Optional<String> find(String text) {
         String host = text.strip().replaceAll("^\\[(.*)]$", "$1");
         if (IPV4.matcher(host).matches()) {
@@ -85,12 +87,15 @@ record HostNames(List<String> hosts) {
         }
     }
 
-    /** Without the interface, which is of no use elsewhere, and zeros the way people leave them away. */
+    /**
+     * Formats an address without its IPv6 zone, which is meaningless on other machines, and abbreviates zeros as
+     * {@code ::}.
+     */
     private static String text(InetAddress address) {
         return address.getHostAddress().replaceAll("%.*", "").replaceFirst("(?:^|:)0(?::0)+(?::|$)", "::");
     }
 
-    /** As {@code keytool} takes them. */
+    /** Returns the subject alternative name extension in {@code keytool} syntax. */
     String extension() {
         return hosts.stream()
                 .map(host -> (host.contains(":") || IPV4.matcher(host).matches() ? "ip:" : "dns:") + host)

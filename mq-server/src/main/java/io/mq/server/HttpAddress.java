@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
-/** Where HTTP listens. {@code host} is a name or address without brackets; empty for all interfaces. */
+/** The HTTP listen address. {@code host} is a name or an IP address without brackets, or empty for all interfaces. */
 record HttpAddress(String host, int port) {
 
-    /** Takes the text that the application's checks have approved; port 0 becomes one that is free. */
+    /** Parses an address that the preflight checks have already validated. Port 0 is replaced with a free port. */
     static HttpAddress parse(String text) throws IOException {
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replace("[", "").replace("]", "");
@@ -21,12 +21,12 @@ record HttpAddress(String host, int port) {
         }
     }
 
-    /** What the application server calls all interfaces. */
+    /** Returns the host in the form that Payara expects, which is {@code 0.0.0.0} for all interfaces. */
     String listenHost() {
         return host.isEmpty() ? "0.0.0.0" : host;
     }
 
-    /** Where a client on this machine finds it. */
+    /** Returns the base URL for a client on this machine. */
     String url(boolean hasTls) {
         String reachable = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") ? "127.0.0.1" : host;
         return (hasTls ? "https://" : "http://") + (reachable.contains(":") ? "[" + reachable + "]" : reachable) + ":"

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command that looks at a data directory in which no node is running. */
+/** The {@code inspect} command, which checks the data directory of a stopped node for corruption. */
 @Command(
         name = "inspect",
         description = "Reads everything in a data directory, changes nothing, and says what is damaged.",

@@ -17,13 +17,16 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipFile;
 
-/** Finds a file in many jars by asking only those that have its folder. The jars stay open. Safe for use by any thread. */
+/**
+ * Indexes jars by the directories that they contain, so that a lookup searches only the relevant jars. The jars stay
+ * open. Thread-safe.
+ */
 final class JarIndex {
 
-    /** Below which a jar has files for newer versions of Java, in a folder for each. */
+    /** The directory in which a multi-release jar keeps its files for each Java version. */
     private static final String VERSIONS = "META-INF/versions/";
 
-    /** Each list in the order of the class path. */
+    /** Each list is in class path order. */
     private final Map<String, List<Jar>> jarsByFolder;
 
     private record Jar(JarFile file, CodeSource source) {}
@@ -34,7 +37,7 @@ final class JarIndex {
         this.jarsByFolder = jarsByFolder;
     }
 
-    /** @param classPath of which what is no jar is passed over */
+    /** @param classPath entries that are not jars are skipped */
     static JarIndex of(List<URL> classPath) throws IOException {
         Map<String, List<Jar>> jarsByFolder = new HashMap<>();
         for (URL url : classPath) {
@@ -74,7 +77,10 @@ final class JarIndex {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')));
     }
 
-    /** The first that has this path, in the version for this Java. */
+    /**
+     * Finds the path in the first jar that contains it. In a multi-release jar, selects the entry for the running Java
+     * version.
+     */
     Optional<Found> find(String path) {
         for (Jar jar : jarsByFolder.getOrDefault(folderOf(path), List.of())) {
             JarEntry entry = jar.file.getJarEntry(path);

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The program that makes keys and certificates, which every Java has. */
+/** Runs the JDK's {@code keytool} to generate keys and certificates. */
 final class Keytool {
 
-    /** For a short life, and for messages that do not depend on who runs it. */
+    /** JVM options that suit a short-lived process and select English messages regardless of the user's locale. */
     private static final List<String> JVM =
             List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Xmx64m", "-J-Duser.language=en");
 
     private Keytool() {}
 
-    /** Runs it once for each list of arguments, all at the same time. */
+    /** Runs one keytool process for each argument list, in parallel, and waits for all of them. */
     static void run(List<List<String>> runs) throws IOException, InterruptedException, StartupFailedException {
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         if (!Files.isExecutable(keytool)) {
@@ -31,7 +31,7 @@ final class Keytool {
             command.addAll(JVM);
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            // Or it would wait for answers where it has a question.
+            // Close stdin, so that keytool fails instead of waiting for input at a prompt.
             process.getOutputStream().close();
             processes.add(process);
         }

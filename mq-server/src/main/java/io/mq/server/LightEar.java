@@ -21,30 +21,30 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * An EAR that only refers to its plain libraries. The application server reads every class inside an EAR in search of
- * annotations, and nineteen in twenty are those of libraries that have none for it. The EAR's class loader loads them
- * all the same.
+ * Repackages the EAR so that plain libraries are referenced through a manifest class path instead of being included.
+ * This speeds up deployment. Payara scans every class inside an EAR for annotations, and 95% of the classes belong to
+ * libraries that need no scan. The EAR's class loader still loads the referenced libraries.
  */
 final class LightEar {
 
     private static final Pattern LIBRARY = Pattern.compile("lib/[^/]+\\.jar");
 
-    /** A library with one of these brings beans, entities or servlets, and stays inside. */
+    /** A library with one of these descriptors contains beans, entities or servlets, and must stay in the EAR. */
     private static final List<String> DESCRIPTORS =
             List.of("META-INF/beans.xml", "META-INF/persistence.xml", "META-INF/web-fragment.xml");
 
-    /** The folder of the domain that has the libraries. */
+    /** The subdirectory of the Payara domain that receives the extracted libraries. */
     private static final String OUTSIDE = "libraries";
 
-    /** From {@code applications/NAME/lib/}, where the application server unpacks an EAR's libraries. */
+    /** The relative path to the domain from {@code applications/NAME/lib/}, where Payara unpacks an EAR's libraries. */
     private static final String TO_THE_DOMAIN = "../../../";
 
-    /** Java's own buffers make a call to the system for each 512 bytes that are read, and each 8 KiB written. */
+    /** The JDK's default buffers would cause a system call for every 512 bytes read and every 8 KiB written. */
     private static final int BUFFER_BYTES = 256 << 10;
 
     private LightEar() {}
 
-    /** @return the EAR to deploy, which works in this domain of the application server only */
+    /** @return the EAR to deploy, which works only in the given Payara domain */
     static Path write(InputStream whole, Path domain) throws IOException {
         Path light = domain.resolve("mq.ear");
         Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
@@ -59,7 +59,7 @@ final class LightEar {
                     in.transferTo(out);
                     continue;
                 }
-                // A class path has blanks between its names.
+                // Manifest class path entries are separated by spaces, so a file name must not contain one.
                 Path library = outside.resolve(name.substring("lib/".length()).replace(' ', '_'));
                 try (OutputStream file = create(library)) {
                     in.transferTo(file);

@@ -2,29 +2,34 @@ package io.mq.server;
 
 import java.security.Security;
 
-/**
- * How long addresses of names are remembered. A pod that is restarted, and whatever else is found by its name, is soon
- * somewhere else.
- */
+/** Shortens the JVM's DNS cache times, because a restarted pod or host can come back with a different IP address. */
 final class NameCache {
 
-    /** A security property of Java's, and a system property of grpc-java's, also of that in the replicated log. */
+    /**
+     * The JDK reads this key as a security property. grpc-java, including the copy in Ratis, reads it as a system
+     * property.
+     */
     private static final String TTL = "networkaddress.cache.ttl";
 
     private static final String NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
 
-    /** Little beside the time that a pod takes to start, and much beside that of a lookup. */
+    /**
+     * The cache time of successful lookups. It is short compared with a pod restart, and long compared with a lookup.
+     */
     private static final String SECONDS = "5";
 
-    /** What Java comes with; another value is the operator's. */
+    /** The JDK's default cache time of failed lookups. Any other value was set by the operator and is kept. */
     private static final String USUAL_NEGATIVE_SECONDS = "10";
 
-    /** A node that starts is not found at first. */
+    /** Failed lookups are cached only briefly, because the name of a starting node may not resolve at first. */
     private static final String NEGATIVE_SECONDS = "1";
 
     private NameCache() {}
 
-    /** To be called before the first name is looked up: Java reads its limits once. What the operator has set stays. */
+    /**
+     * Sets the cache times unless the operator has set them. Must be called before the first DNS lookup, because the
+     * JDK reads them only once.
+     */
     static void limit() {
         if (Security.getProperty(TTL) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
             Security.setProperty(TTL, SECONDS);

@@ -12,22 +12,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/** One life of a node, from its boot to its stop. */
+/** Runs a node from boot to shutdown. */
 final class Node {
 
-    /** A system property that names another EAR to deploy instead of the one in the jar: one with tests in it. */
+    /**
+     * A system property that names an EAR to deploy instead of the bundled one. Tests use it to deploy test classes.
+     */
     private static final String OTHER_EAR = "io.mq.server.ear";
 
     private final Map<String, String> settings;
     private final PrintStream out;
 
-    /** @param settings those that the launcher needs, resolved and checked */
+    /** @param settings the validated settings that the launcher needs, by key */
     Node(Map<String, String> settings, PrintStream out) {
         this.settings = settings;
         this.out = out;
     }
 
-    /** Returns after the node was told to stop and has stopped. */
+    /** Starts the node, and returns after it has received a stop signal and shut down. */
     void run() throws IOException, StartupFailedException, InterruptedException, BootstrapException {
         long start = System.nanoTime();
         StopSignal signal = StopSignal.install();
@@ -36,13 +38,13 @@ final class Node {
             out.printf("mq %s is starting…%n", ServerCommand.Version.mq());
             BootCompilation.limit(directory);
             Path domain = directory.domain();
-            // The boot keeps one processor busy, and does not need the application.
+            // Unpack the application in parallel, because the boot uses only one core and does not need it yet.
             FutureTask<Path> application = new FutureTask<>(() -> application(domain));
             new Thread(application, "mq-unpack").start();
             ApplicationServer server = ApplicationServer.boot(directory, domain, http);
             server.deploy(await(application));
             signal.started();
-            // The boot leaves more garbage than a node makes in hours; this gives its memory back to the system.
+            // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
             System.gc();
             Greeting.print(out, http, Duration.ofNanos(System.nanoTime() - start));
             signal.await();

@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The user who runs a node, where root prepares something for it.
+ * Transfers files created by root to the OS user who runs the node.
  *
- * @param user empty where whoever runs this is to own what they make
+ * @param user empty if this process does not run as root, in which case ownership is left unchanged
  */
 record Owner(Optional<UserPrincipal> user) {
 
     private static final String ROOT = "root";
 
-    /** @param dataDirectory belongs to that user; where it is missing, the next one above it does */
+    /** Takes the owner of the data directory as the node's user, or else the owner of its nearest existing ancestor. */
     static Owner of(Path dataDirectory) throws IOException {
         if (!ROOT.equals(System.getProperty("user.name"))) {
             return new Owner(Optional.empty());
@@ -26,7 +26,7 @@ record Owner(Optional<UserPrincipal> user) {
         return new Owner(Optional.of(Files.getOwner(existing(dataDirectory))));
     }
 
-    /** The directory, or the next one above it that is there. */
+    /** Returns the directory if it exists, and otherwise its nearest existing ancestor. */
     static Path existing(Path directory) {
         return Files.exists(directory) ? directory : existing(directory.getParent());
     }
@@ -38,13 +38,13 @@ record Owner(Optional<UserPrincipal> user) {
         }
     }
 
-    /** Gives the user those of these files that root has made. */
+    /** Changes the owner of each file that root owns to the node's user. */
     void take(List<Path> files) throws IOException {
         if (user.isEmpty()) {
             return;
         }
         for (Path file : files) {
-            // A link of that user's must not get them what it leads to.
+            // Do not follow symlinks, or the user could plant one to gain ownership of its target.
             if (Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(ROOT)) {
                 Files.setAttribute(file, "posix:owner", user.get(), LinkOption.NOFOLLOW_LINKS);
             }

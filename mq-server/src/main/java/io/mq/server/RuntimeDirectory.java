@@ -15,20 +15,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * Where the application server unpacks itself: {@code runtime/} in the data directory. Nothing in it is data; it may be
- * deleted while no node runs.
+ * The {@code runtime/} subdirectory of the data directory, into which the application server is unpacked. It holds no
+ * persistent data, and may be deleted while the node is stopped.
  */
 final class RuntimeDirectory implements Closeable {
 
     private static final String NAME = "runtime";
     private static final String UNPACKED = "unpacked";
 
-    /** What the application server and the application take, unpacked. */
+    /** The disk space needed to unpack the application server and the application. */
     private static final long BYTES = 256L << 20;
 
     private final Path root;
 
-    /** The application server's own way here, in a directory that has nothing else; empty where the plain path does. */
+    /** An ASCII-only symlink to this directory, alone in a temporary directory. Empty if the real path is ASCII. */
     private final Optional<Path> link;
 
     private final FileChannel lock;
@@ -54,7 +54,7 @@ final class RuntimeDirectory implements Closeable {
         }
     }
 
-    /** Keeps a node from starting in a data directory until it is closed. */
+    /** Locks the data directory, so that no node can start in it until the returned lock is closed. */
     static Closeable lock(Path dataDirectory) throws IOException, StartupFailedException {
         return lock(Files.createDirectories(dataDirectory.resolve(NAME)), dataDirectory);
     }
@@ -73,7 +73,7 @@ final class RuntimeDirectory implements Closeable {
         return channel;
     }
 
-    /** A later start uses the room of the one before it. */
+    /** Checks the free disk space on the first start. Later starts reuse the space of the files already unpacked. */
     private static void requireRoom(Path root) throws IOException, StartupFailedException {
         long free = Files.getFileStore(root).getUsableSpace();
         if (free < BYTES && !Files.exists(root.resolve(UNPACKED))) {
@@ -85,8 +85,8 @@ final class RuntimeDirectory implements Closeable {
     }
 
     /**
-     * The application server does not find its own XML schemas below a path with letters beyond ASCII, so it gets another
-     * way to the same place.
+     * Creates an ASCII-only symlink if the path has non-ASCII characters, because Payara cannot load its XML schemas
+     * from such a path.
      */
     private static Optional<Path> plainLink(Path root) throws IOException {
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(root.toString())) {
@@ -96,21 +96,21 @@ final class RuntimeDirectory implements Closeable {
                 Files.createSymbolicLink(Files.createTempDirectory("mq-").resolve("runtime"), root));
     }
 
-    /** For the application server's own jars; kept from start to start. */
+    /** Returns the directory for Payara's own jars, which is kept across restarts. */
     Path unpacked() throws IOException {
         return Files.createDirectories(root.resolve(UNPACKED));
     }
 
-    /** For the application server's domain: empty, whatever a start that was cut off has left. */
+    /** Returns an empty directory for the Payara domain, deleting any files left by the previous run. */
     Path domain() throws IOException {
-        // Version 0.2.0 leaves a copy of the EAR here, whose room the domain needs.
+        // Version 0.2.0 leaves a copy of the EAR here. Delete it to free space for the domain.
         Files.deleteIfExists(root.resolve("mq.ear"));
         Path domain = root.resolve("domain");
         PrivateFiles.deleteTree(domain);
         return Files.createDirectories(domain);
     }
 
-    /** Puts a resource of the launcher's jar into a file. */
+    /** Copies a resource of the launcher's jar to a file in this directory. */
     Path extract(String resource, String name) throws IOException {
         Path file = root.resolve(name);
         try (InputStream in = resource(resource)) {

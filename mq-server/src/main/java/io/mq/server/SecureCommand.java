@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command that secures a data directory in which no node is running. */
+/** The {@code secure} command, which sets up TLS and authentication for a data directory. */
 @Command(
         name = "secure",
         description = "Switches TLS and sign-in on for a data directory, before its first start or later: makes the"
@@ -33,7 +33,7 @@ final class SecureCommand implements Callable<Integer> {
 
     private static final String USUAL_USER = "admin";
 
-    /** Of the names that users may have, those that are safe in a certificate and a file's name. */
+    /** The subset of valid user names that is safe in both a certificate subject and a file name. */
     private static final Pattern USER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
 
     @Spec
@@ -73,7 +73,7 @@ final class SecureCommand implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
     private boolean isHelpWanted;
 
-    /** Either of them. */
+    /** Mutually exclusive options that select the CAs. */
     private static final class AuthorityOption {
 
         @Option(
@@ -96,7 +96,7 @@ final class SecureCommand implements Callable<Integer> {
         }
     }
 
-    /** Either of them. */
+    /** Mutually exclusive options that select an action other than the initial setup. */
     private static final class ChangeOption {
 
         @Option(
@@ -200,7 +200,8 @@ final class SecureCommand implements Callable<Integer> {
             return Path.of(usual).toAbsolutePath().normalize();
         }
         Path directory = Path.of(dataDir).toAbsolutePath().normalize();
-        // A mistyped one would be made, and secured, and the node's own left open.
+        // Require the parent to exist. Otherwise a mistyped path would be created and secured, while the real data
+        // directory stayed unprotected.
         if (!Files.isDirectory(directory) && !Files.isDirectory(directory.getParent())) {
             throw new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
@@ -211,7 +212,7 @@ final class SecureCommand implements Callable<Integer> {
     }
 
     private static StartupFailedException failure(IOException e) {
-        // The JDK tells a full disk by the system's text alone.
+        // The JDK has no exception type for a full disk, so check the OS error message.
         if (String.valueOf(e.getMessage()).contains("No space left")) {
             return new StartupFailedException(
                     StartupFailedException.DISK_FULL, "the disk is full; free some space and try again");

@@ -7,18 +7,18 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What {@code mq secure} has made, for people and for programs. */
+/** The output of {@code mq secure}, as text or as JSON. */
 final class SecureReport {
 
     private final StringBuilder text;
 
-    /** By their names; what there is none of is null. */
+    /** The members of the JSON output, by name. */
     private final Map<String, String> members = new LinkedHashMap<>();
 
-    /** @param title for people */
+    /** @param title the first line of the text output */
     SecureReport(String title) {
         text = new StringBuilder(title).append("\n\n");
-        // Programs find these whatever was asked for.
+        // These members are always present in the JSON output, as null if they do not apply.
         members.put("user", null);
         members.put("password", null);
         members.put("ca", null);
@@ -73,7 +73,7 @@ final class SecureReport {
         return text.toString();
     }
 
-    /** One object on one line. */
+    /** Returns the report as a JSON object on a single line. */
     String json() {
         return new GsonBuilder().serializeNulls().disableHtmlEscaping().create().toJson(members) + "\n";
     }

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Secures a data directory, or changes how it is secured. What fails or is cut off leaves it as it was. */
+/**
+ * Implements {@code mq secure}: the initial setup, certificate renewal, and new administrators and client certificates.
+ * A failed or interrupted setup leaves the data directory unsecured, as it was before.
+ */
 final class Securing {
 
     static final String STOPPED_NODE = "io.mq.core.broker.StoppedNode";
@@ -23,7 +26,7 @@ final class Securing {
     private final SecurityFolder folder;
     private final Owner owner;
 
-    /** Where that is put together which is to be; one that was cut off may have left something in it. */
+    /** The staging directory for new files. It may contain leftovers from an interrupted run. */
     private final Path workshop;
 
     /** @param dataDirectory an absolute path */
@@ -36,16 +39,16 @@ final class Securing {
     }
 
     /**
-     * Where the authorities are. Without either, they are beside the data directory.
+     * The location of the CAs. If both are empty, the CAs are next to the data directory.
      *
-     * @param existing the folder of some that an earlier run has made
-     * @param created the folder in which new ones are to be
+     * @param existing the directory of CAs that an earlier run created
+     * @param created the directory in which to create new CAs
      */
     record AuthorityFolders(Optional<Path> existing, Optional<Path> created) {}
 
     /**
-     * @param furtherHosts beside those that the machine knows of itself
-     * @param user the administrator's name; empty for none, where the node's cluster has one
+     * @param furtherHosts certificate host names in addition to this machine's own names and addresses
+     * @param user the name of the administrator to create; empty if the cluster already has one
      */
     SecureReport secure(AuthorityFolders authorityFolders, List<String> furtherHosts, Optional<String> user)
             throws IOException, InterruptedException, StartupFailedException {
@@ -55,7 +58,7 @@ final class Securing {
                             .formatted(dataDirectory, folder.path()));
         }
         Files.createDirectories(dataDirectory.getParent());
-        // The lock comes second, for it creates the directory where that is new.
+        // Take the lock second, because locking creates the data directory if it is missing.
         try (Authorities authorities = authorityFolders.existing().isPresent()
                         ? Authorities.open(authorityFolders.existing().get())
                         : Authorities.create(authorityFolders.created().orElse(usualAuthorityFolder()));
@@ -82,7 +85,10 @@ final class Securing {
         }
     }
 
-    /** Replaces the certificates, which a running node notices. They are for the same hosts, and for further ones. */
+    /**
+     * Replaces the node's certificates. A running node reloads them. The new certificates cover the previous hosts,
+     * this machine's current names and addresses, and {@code furtherHosts}.
+     */
     SecureReport renew(AuthorityFolders authorityFolders, List<String> furtherHosts)
             throws IOException, InterruptedException, StartupFailedException {
         requireSecured();
@@ -103,7 +109,7 @@ final class Securing {
         }
     }
 
-    /** Leaves word of an administrator for the next start. */
+    /** Writes a file from which the node creates an administrator at its next start. */
     SecureReport addAdministrator(String user) throws IOException, StartupFailedException {
         requireSecured();
         try (Closeable lock = lock()) {
@@ -116,7 +122,7 @@ final class Securing {
         }
     }
 
-    /** Makes a certificate by which a user signs in. The node is not needed for it, and may be anywhere. */
+    /** Issues a client certificate for a user. This needs only the CAs, not the node. */
     SecureReport addClient(AuthorityFolders authorityFolders, String user, Path file)
             throws IOException, InterruptedException, StartupFailedException {
         if (Files.exists(file)) {
@@ -178,7 +184,7 @@ final class Securing {
         return new Administrator(user, password, (String) core.call(PASSWORDS, "hash", password.toCharArray()));
     }
 
-    /** Against a running node, and against one that is about to start. */
+    /** Locks the data directory against both a running node and a node that is still starting. */
     private Closeable lock() throws IOException, StartupFailedException {
         Closeable data = (Closeable) core.call(STOPPED_NODE, "lock", dataDirectory.toString());
         StartupReport.requireNoFailure();

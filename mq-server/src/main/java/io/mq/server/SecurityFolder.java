@@ -13,16 +13,16 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 
 /**
- * {@code security/} in a data directory, which makes its node a secured one.
+ * The {@code security/} subdirectory of a data directory. Its settings enable TLS and authentication for the node.
  *
  * <table>
  * <caption>Layout</caption>
- * <tr><td>{@code mq.properties}</td><td>settings that hold for each start in the directory</td></tr>
- * <tr><td>{@code ca.pem}</td><td>whom clients have to trust, and who signs theirs</td></tr>
- * <tr><td>{@code server.pem}</td><td>certificate and key, for clients</td></tr>
- * <tr><td>{@code nodes-ca.pem}</td><td>whom the nodes trust</td></tr>
- * <tr><td>{@code node.pem}</td><td>certificate and key, for other nodes</td></tr>
- * <tr><td>{@code first-administrator.properties}</td><td>an administrator to be made; the node deletes it</td></tr>
+ * <tr><td>{@code mq.properties}</td><td>settings applied at every start in this data directory</td></tr>
+ * <tr><td>{@code ca.pem}</td><td>the CA that clients must trust, which also issues client certificates</td></tr>
+ * <tr><td>{@code server.pem}</td><td>the certificate and key for client connections</td></tr>
+ * <tr><td>{@code nodes-ca.pem}</td><td>the CA that nodes trust</td></tr>
+ * <tr><td>{@code node.pem}</td><td>the certificate and key for connections between nodes</td></tr>
+ * <tr><td>{@code first-administrator.properties}</td><td>an administrator to create; deleted once applied</td></tr>
  * </table>
  */
 record SecurityFolder(Path path) {
@@ -53,7 +53,7 @@ record SecurityFolder(Path path) {
         return path.resolve("ca.pem");
     }
 
-    /** The hosts that the certificate for clients is for. */
+    /** Returns the subject alternative names of the client-facing certificate. */
     HostNames hosts() throws IOException {
         try (InputStream in = Files.newInputStream(path.resolve(SERVER))) {
             X509Certificate certificate =
@@ -70,7 +70,7 @@ record SecurityFolder(Path path) {
         PrivateFiles.write(path.resolve(SETTINGS_FILE), SETTINGS);
     }
 
-    /** Each file is replaced by itself, so that a running node can take them. */
+    /** Replaces each file atomically, so that a running node can reload it. */
     void put(Map<Purpose, Signed> certificates) throws IOException {
         Signed clients = certificates.get(Purpose.CLIENTS);
         Signed nodes = certificates.get(Purpose.NODES);

@@ -12,14 +12,14 @@ import java.util.jar.JarEntry;
 import java.util.jar.Manifest;
 
 /**
- * The application server's class loader, with an index of its jars: Payara's own asks some 300 of them in turn for
- * each of 15,000 classes.
+ * A class loader for Payara that finds classes through a {@link JarIndex}. Payara's own loader searches about 300 jars
+ * in turn for each of 15,000 classes.
  */
 final class ServerClasses extends ExplodedURLClassloader {
 
     /**
-     * The beginnings of the names of modules that would set themselves up in each application, though this one has no use
-     * for them. Their classes stay, because other modules refer to them.
+     * Name prefixes of the Payara modules that mq does not use. Their service files are hidden, so that they do not
+     * initialize during deployment. Their classes stay loadable, because other modules refer to them.
      */
     private static final List<String> DORMANT_MODULES = List.of(
             "gf-jms-injection",
@@ -40,7 +40,7 @@ final class ServerClasses extends ExplodedURLClassloader {
             "wasp",
             "web-sse");
 
-    /** Where a jar says what it plugs into others. */
+    /** The directory of {@link java.util.ServiceLoader} provider files. */
     private static final String SERVICES = "META-INF/services/";
 
     private final JarIndex modules;
@@ -67,7 +67,7 @@ final class ServerClasses extends ExplodedURLClassloader {
         }
     }
 
-    /** Libraries tell their versions by their packages. */
+    /** Defines the package from the jar's manifest, because libraries read their version from it. */
     private void definePackageOf(String className, JarIndex.Found found) throws IOException {
         String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
         if (getDefinedPackage(name) != null) {
@@ -87,7 +87,9 @@ final class ServerClasses extends ExplodedURLClassloader {
         }
     }
 
-    /** Most of what is asked for is not here: the application's class loaders ask this one first. */
+    /**
+     * Checks the index first. Most lookups miss, because the application's class loaders delegate to this loader first.
+     */
     @Override
     public URL findResource(String name) {
         return modules.find(name).isEmpty() ? null : super.findResource(name);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command that starts a node. */
+/** The launcher's entry point, and the command that starts a node. */
 @Command(
         name = "mq",
         customSynopsis = "mq server [OPTIONS]",
@@ -40,7 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         sortOptions = false)
 public final class ServerCommand implements Callable<Integer> {
 
-    /** A node's jar runs these nouns of the command line, too, so that it is all that an operator has to copy. */
+    /** The CLI command groups that the server jar also provides, so that an operator needs only this one jar. */
     private static final List<Command> CLIENT_NOUNS = Stream.of(
                     ClusterCommand.class, AccessCommand.class, TopicCommand.class)
             .map(noun -> noun.getAnnotation(Command.class))
@@ -78,7 +78,7 @@ public final class ServerCommand implements Callable<Integer> {
                 .setParameterExceptionHandler(ServerCommand::refuse);
     }
 
-    /** Stands for a noun in help and suggestions. */
+    /** Creates a placeholder subcommand, so that a CLI command group appears in the help and in suggestions. */
     private static CommandSpec listed(Command noun, CommandLine commandLine) {
         Runnable misplaced = () -> {
             throw new ParameterException(commandLine, noun.name() + " has to be the first word");
@@ -89,7 +89,7 @@ public final class ServerCommand implements Callable<Integer> {
         return command;
     }
 
-    /** Names the mistake and what is nearest to it, in one line. All options would fill pages. */
+    /** Prints a usage error and any similar options on one line, because the full usage text is several pages long. */
     private static int refuse(ParameterException e, String[] args) {
         List<String> near = e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
         e.getCommandLine()
@@ -104,20 +104,19 @@ public final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NameCache.limit();
-        // The application server would switch IPv6 off for the whole process.
+        // Otherwise Payara disables IPv6 for the whole process.
         setDefault("java.net.preferIPv4Stack", "false");
-        // Netty takes a stack trace for every hundredth buffer or so, to find leaks of the one who wrote the program.
+        // Netty's leak detection is a development aid that records a stack trace for about 1% of all buffers.
         setDefault("io.netty.leakDetection.level", "disabled");
-        // Or the buffers of Netty, gRPC's and the replicated log's own, are filled with zeros each time that they come
-        // from the system.
+        // Let Netty, and the copy of Netty in Ratis, allocate direct buffers without zeroing them.
         setDefault("io.netty.tryReflectionSetAccessible", "true");
         setDefault("org.apache.ratis.thirdparty.io.netty.tryReflectionSetAccessible", "true");
-        // With two processors, Java would start a thread for each asynchronous step. A replicated log has one for each
-        // entry.
+        // With two cores or fewer, CompletableFuture starts a new thread for every async stage instead of using the
+        // common pool. Ratis runs such a stage for each log entry.
         if (Runtime.getRuntime().availableProcessors() <= 2) {
             setDefault("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
         }
-        // Before the application is there, it is neither started nor ready.
+        // Report the startup and readiness checks as DOWN until the application is deployed.
         setDefault("mp.health.default.readiness.empty.response", "DOWN");
         setDefault("mp.health.default.startup.empty.response", "DOWN");
         try {
@@ -126,13 +125,15 @@ public final class ServerCommand implements Callable<Integer> {
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());
         } catch (Error e) {
-            // The application server's threads would keep a process alive that serves nobody.
+            // Halt, or Payara's threads would keep the failed process alive.
             System.getLogger(ServerCommand.class.getName()).log(Level.ERROR, "The node has failed", e);
             return halt(e.toString(), StartupFailedException.INTERNAL);
         }
     }
 
-    /** Without the application server's own farewell, so that this is the last line, and where people look. */
+    /**
+     * Prints the error and halts without running Payara's shutdown hook, so that the error is the last line of output.
+     */
     private static int halt(String why, int exitStatus) {
         System.err.println("mq: " + why);
         System.err.flush();
@@ -140,7 +141,7 @@ public final class ServerCommand implements Callable<Integer> {
         return exitStatus;
     }
 
-    /** What the application server prints goes to the error output; this one is for people and scripts. */
+    /** Redirects Payara's standard output to stderr, and returns the original stdout for mq's own messages. */
     private static PrintStream ownOutput() {
         PrintStream out = System.out;
         System.setOut(System.err);
@@ -151,7 +152,7 @@ public final class ServerCommand implements Callable<Integer> {
         System.getProperties().putIfAbsent(key, value);
     }
 
-    /** Tells the versions of everything that matters. */
+    /** Reports the versions of mq and Java, and the platform. */
     static final class Version implements IVersionProvider {
 
         @Override

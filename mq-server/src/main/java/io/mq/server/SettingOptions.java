@@ -11,13 +11,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** An option for each setting that the application has. What is given goes to it as a system property. */
+/**
+ * Creates a command-line option for each setting, and passes the given values to the application as system properties.
+ */
 final class SettingOptions {
 
     private final Map<String, ArgGroupSpec.Builder> groups = new LinkedHashMap<>();
     private final Map<String, String> keys = new LinkedHashMap<>();
 
-    /** @param settings as the application's {@code Settings.options()} tells them */
+    /** @param settings the result of {@code Settings.options()} in mq-core */
     SettingOptions(List<Map<String, String>> settings) {
         settings.forEach(this::add);
     }

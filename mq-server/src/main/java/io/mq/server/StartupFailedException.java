@@ -1,16 +1,16 @@
 package io.mq.server;
 
-/** The node does not start; the message is for the operator. */
+/** Thrown when the node cannot start. Carries a message for the operator and the exit status of the process. */
 final class StartupFailedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    /** The status for what has none of its own. */
+    /** The exit status for failures that have no specific status. */
     static final int INTERNAL = 1;
 
     static final int BAD_OPTION = 2;
 
-    /** As the application says them of its own data. */
+    /** This status and the following ones match those that the application reports for the same failures. */
     static final int DIRECTORY_IN_USE = 3;
 
     static final int DIRECTORY_UNUSABLE = 4;

@@ -2,7 +2,10 @@ package io.mq.server;
 
 import java.util.Optional;
 
-/** Reads what the application tells of its start. The application's class of the same name says how it is written. */
+/**
+ * Reads the startup results that the application publishes as system properties. The class of the same name in the
+ * application writes them and documents the format.
+ */
 final class StartupReport {
 
     private static final String PREFIX = "io.mq.startup.";

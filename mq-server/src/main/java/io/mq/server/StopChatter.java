@@ -5,16 +5,16 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** What the application server and libraries print at a stop in good order, and what would look like a fault. */
+/** Suppresses harmless messages from Payara and libraries during a clean shutdown, which would look like errors. */
 final class StopChatter {
 
-    /** How a line of debugging begins that the application server writes to the standard output. */
+    /** The prefix of a debug line that Payara prints to standard output. */
     private static final String DEBUGGING = "JdbcRuntimeExtension,";
 
-    /** The application's class loader tells this logger of each file that a library has left open. */
+    /** The logger to which the application's class loader reports every file that a library left open. */
     private static final String CLASS_LOADER = "javax.enterprise.system.util";
 
-    /** The application server's shutdown hook gives this logger a handler of its own, for all levels. */
+    /** The logger of Payara's shutdown hook, which installs its own handler for all levels. */
     private static final String SHUTDOWN_HOOK = "PayaraMicro";
 
     private StopChatter() {}
@@ -31,7 +31,9 @@ final class StopChatter {
         });
     }
 
-    /** The threads of libraries linger for seconds, and fail where they need a class that is not loaded yet. */
+    /**
+     * Turns logging off. Library threads outlive the application by seconds, and fail when they try to load a class.
+     */
     static void afterTheApplicationHasStopped() {
         silence(SHUTDOWN_HOOK);
         for (Handler handler : Logger.getLogger("").getHandlers()) {
@@ -39,7 +41,7 @@ final class StopChatter {
         }
     }
 
-    /** A filter stays, whatever level the logger is given. */
+    /** Silences a logger with a filter, which stays in effect even if Payara changes the logger's level. */
     private static void silence(String logger) {
         Logger.getLogger(logger).setFilter(record -> false);
     }

@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import sun.misc.Signal;
 
 /**
- * Waits for SIGTERM or SIGINT. The virtual machine's own reaction would stop the log at once, run everything that has to
- * be stopped in parallel, and end with the status of a failure.
+ * Handles SIGTERM and SIGINT for an orderly shutdown. The JVM's default handling would close the log at once, run all
+ * shutdown hooks in parallel, and exit with a failure status.
  */
 final class StopSignal {
 
-    /** Whoever asks a process to stop kills it after ten seconds, as a rule. */
+    /** The shutdown deadline. Process managers commonly send SIGKILL ten seconds after SIGTERM. */
     private static final Duration STOP_TIME_MAX = Duration.ofMillis(9500);
 
     private final CountDownLatch received = new CountDownLatch(1);
@@ -29,7 +29,7 @@ final class StopSignal {
 
     private void receive() {
         if (!isStarted) {
-            // Nothing has been promised to anybody yet, so there is nothing to finish.
+            // The node is still starting and has acknowledged nothing, so it can exit at once.
             Runtime.getRuntime().halt(0);
         }
         received.countDown();
@@ -53,7 +53,7 @@ final class StopSignal {
             Thread.currentThread().interrupt();
             return;
         }
-        // Shows what is stuck. Each thread has its top frames only, which is quick.
+        // Print a thread dump to show what is stuck. It includes only the top frames of each thread, so it is fast.
         Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                 .forEach(System.err::print);
         System.err.println("mq: did not finish in time and ends now; the next start recovers everything acknowledged");

@@ -1,5 +1,6 @@
 /**
- * Starts a node: checks what would stand in its way, boots Payara Micro, deploys the application and waits to be told to
- * stop. Knows the application only by its settings, {@code mq.…}, and by the report it leaves in {@code io.mq.startup.…}.
+ * The launcher, which runs the preflight checks, boots Payara Micro, deploys the application and waits for a stop
+ * signal. It passes settings to the application as {@code mq.*} system properties, and reads the startup results from
+ * {@code io.mq.startup.*}.
  */
 package io.mq.server;
