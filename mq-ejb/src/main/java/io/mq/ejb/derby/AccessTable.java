@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** Stores the access control entries, such as users and roles. */
+/** Stores the access control entries, such as users, tokens, rules and quotas. */
 final class AccessTable extends CheckpointTable<Key, AccessEntry> {
 
     private static final int SINCE = 7;
