@@ -13,7 +13,7 @@
   <description>The launcher, and the packages: an archive, one for Debian, the Java client's repository.</description>
 
   <properties>
-    <!-- What it makes goes to target/dist, not to a Maven repository. -->
+    <!-- The packages are written to target/dist, and are not installed in a Maven repository. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -24,7 +24,8 @@
       <artifactId>mq-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- It brings mq-system-tests, before which the server is built. Other brokers' clients and JMH stay out. -->
+    <!-- mq-bench depends on mq-system-tests, which ensures that the server is built first. Other brokers' clients and
+         JMH are excluded. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-bench</artifactId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Lays out what the other modules have built, and packs it into target/dist. Maven runs it, in mq-dist. -->
+<!-- An Ant script that packages the other modules' output into target/dist. Maven runs it in mq-dist. -->
 <project default="all" xmlns:if="ant:if">
   <property name="dist" location="../target/dist"/>
   <property name="stage" location="target/stage"/>
@@ -25,7 +25,7 @@
     <mkdir dir="${dist}"/>
   </target>
 
-  <!-- The jars' manifests name their libraries in lib/, which they share. -->
+  <!-- The jars share the libraries in lib/, which their manifests refer to. -->
   <target name="programs" depends="empty">
     <copy todir="${programs}" file="../mq-server/target/mq-server.jar"/>
     <copy todir="${programs}" file="../mq-cli/target/mq-cli.jar"/>
@@ -104,7 +104,7 @@
 
   <property name="repository" location="${stage}/client/mq-client-${project.version}-repository"/>
 
-  <!-- A module with its sources, where Maven looks for it. Generated code gets no Javadoc. -->
+  <!-- Copies a module and its sources into the Maven repository layout. Generated code gets no Javadoc. -->
   <macrodef name="artifact">
     <attribute name="id"/>
     <attribute name="module" default="@{id}"/>

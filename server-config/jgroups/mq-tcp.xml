@@ -1,17 +1,17 @@
 <!--
-  How the nodes of a cluster find each other and notice who is gone. Nothing that is acknowledged rests on it.
+  The JGroups stack for node discovery and failure detection. No acknowledged write depends on it.
 
-  mq fills in what stands in ${…}, on each node:
-    mq.cluster.host, mq.cluster.port   mq.cluster.addr
-    mq.cluster.seeds                   mq.cluster.seeds, as host[port],host[port]; of dns:name:port the name
+  Each node replaces these placeholders:
+    mq.cluster.host, mq.cluster.port   the host and port of mq.cluster.addr
+    mq.cluster.seeds                   the seeds as host[port],host[port], or the name from dns:name:port
 
-  Where mq.cluster.seeds is a dns:name, DNS_PING takes the place of TCPPING. TLS is switched on in TCP where mq.cluster.tls
-  is set. To use another stack, change a copy of this file and name it in mq.cluster.stack.
+  If mq.cluster.seeds is a dns:name, mq replaces TCPPING with DNS_PING. If mq.cluster.tls.* is set, mq enables TLS in
+  the TCP transport. To customize the stack, edit a copy of this file and set mq.cluster.stack to its path.
 -->
 <config xmlns="urn:org:jgroups">
-    <!-- Without tcp_nodelay an answer may wait for 40 ms. Each other node has a thread that sends to it, so that one that
-         does not read holds up nobody else. No message is longer than its largest fragment and what is said about it.
-         Nobody is to ask for its insides over the network (diag). -->
+    <!-- Without tcp_nodelay, a response can be delayed by 40 ms. Each peer has its own sender thread, so a peer that
+         stops reading does not block the others. max_length only needs to fit the largest fragment and its headers. The
+         diagnostics port (diag) is off, because it exposes internal state over the network. -->
     <TCP bind_addr="${mq.cluster.host}"
          bind_port="${mq.cluster.port}"
          port_range="0"
@@ -30,23 +30,25 @@
     <TCPPING initial_hosts="${mq.cluster.seeds}"
              port_range="0"
              async_discovery="true"/>
-    <!-- A cut that is mended is noticed within two or three seconds. -->
+    <!-- Detects a healed network partition within two or three seconds. -->
     <MERGE3 min_interval="500"
             max_interval="1500"
             check_interval="2500"/>
-    <!-- A process that has ended is noticed by its connections at once (enable_suspect_events), one that is frozen by its
-         silence. A protocol with a port of its own for that, which TLS does not cover, is not needed. -->
+    <!-- A crashed process is detected at once by its closed connections (enable_suspect_events), and a frozen process
+         by missed heartbeats. This avoids FD_SOCK, which needs an extra port that TLS does not cover. -->
     <FD_ALL3 timeout="4s"
              interval="1s"/>
     <VERIFY_SUSPECT2 timeout="100ms"/>
     <pbcast.NAKACK2 use_mcast_xmit="false"/>
-    <!-- What is not acknowledged is kept: by default that is up to half a second of all that is sent. -->
+    <!-- Acknowledge every message at once. A sender keeps unacknowledged messages in memory, which by default is up to
+         half a second of traffic. -->
     <UNICAST3 ack_threshold="1"
               xmit_interval="200"/>
     <pbcast.STABLE desired_avg_gossip="50s"
                    max_bytes="4M"/>
-    <!-- A merge waits for all nodes of the former views, half as long as merge_timeout, and one of them may be gone; the
-         default of 5 s keeps the others apart that long after a cut. One that was only slow comes with the next merge. -->
+    <!-- A merge waits up to half of merge_timeout for all members of the previous views, and one of them may be down.
+         With the default of 5 s, that delays recovery from a network partition. A member that was merely slow joins in
+         the next merge. -->
     <pbcast.GMS print_local_addr="false"
                 merge_timeout="2s"
                 join_timeout="1s"

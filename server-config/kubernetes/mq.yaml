@@ -1,8 +1,8 @@
-# A cluster of three nodes with TLS and sign-in. Needs an image (Containerfile) and a secret mq-security with what 'mq secure'
-# writes; docs/how-to/run-a-cluster.md says how to make both. Where the cluster's domain is not cluster.local, or the
-# namespace not default, the names below and in the certificate change.
+# A three-node cluster with TLS and authentication. It needs an image (see Containerfile) and a secret named mq-security
+# with the files that 'mq secure' writes. docs/how-to/run-a-cluster.md explains how to create both. If the cluster
+# domain is not cluster.local or the namespace is not default, adjust the names below and in the certificate.
 ---
-# Where clients find a node that is ready.
+# The service for clients, which routes only to ready nodes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -18,7 +18,8 @@ spec:
     - name: https
       port: 8080
 ---
-# Where the nodes find each other: before they are ready, since they are not ready without each other.
+# The headless service for discovery. It includes pods that are not ready, because a node becomes ready only after it
+# has found the others.
 apiVersion: v1
 kind: Service
 metadata:
@@ -54,9 +55,9 @@ metadata:
     app.kubernetes.io/name: mq
 spec:
   serviceName: mq-headless
-  # As many as --cluster-size when the cluster is formed; more may come afterwards.
+  # Must equal --cluster-size when the cluster is first formed. You can add nodes later.
   replicas: 3
-  # One after the other, the first would wait for the second for ever. Updates still go one after the other.
+  # With ordered startup, the first pod would wait forever for the second. Updates are still rolling.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -66,7 +67,7 @@ spec:
       labels:
         app.kubernetes.io/name: mq
     spec:
-      # A node hands over what it leads before it goes.
+      # Gives a node time to transfer leadership before it stops.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:
@@ -128,7 +129,7 @@ spec:
               containerPort: 7800
             - name: log
               containerPort: 7801
-          # A start takes a minute where there is little CPU.
+          # Startup can take a minute with little CPU.
           startupProbe:
             httpGet:
               path: /health/live
@@ -151,7 +152,8 @@ spec:
               scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
-          # The heap is a third of the memory limit. Raise both figures for more topics, consumers or queued messages.
+          # The heap is a third of the memory limit. Raise both memory values for more topics, consumers or queued
+          # messages.
           resources:
             requests:
               cpu: 500m

@@ -1,6 +1,6 @@
-# Alert rules for Prometheus; docs/how-to/monitor.md tells how to use them.
-# Each cluster, or single node, is a job whose name begins with "mq". All nodes of a cluster tell of all groups, so
-# those rules take the maximum over the job.
+# Prometheus alert rules. See docs/how-to/monitor.md for setup. Each cluster or standalone node must be scraped as one
+# job whose name starts with "mq". Every node of a cluster reports every consumer group, so the group rules take the
+# maximum over the job.
 groups:
   - name: mq-node
     rules:

@@ -64,7 +64,7 @@
       <outputDirectory>MICRO-INF/runtime</outputDirectory>
     </fileSet>
     <fileSet>
-      <!-- For the checks before the application server boots, which run in a class loader of their own. -->
+      <!-- The core classes for the preflight checks, which run in a separate class loader before Payara boots. -->
       <directory>${project.basedir}/../mq-core/target/classes</directory>
       <outputDirectory>mq/core</outputDirectory>
     </fileSet>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A user's project, which knows mq from the unpacked repository alone. -->
+<!-- A sample user project that resolves mq only from the unpacked Maven repository. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>
@@ -14,7 +14,7 @@
         <checksumPolicy>fail</checksumPolicy>
       </snapshots>
     </repository>
-    <!-- What the build of mq has downloaded is not downloaded again. -->
+    <!-- Reuses the dependencies that mq's own build has already downloaded. -->
     <repository>
       <id>downloads</id>
       <url>${downloads}</url>
