@@ -25,7 +25,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command line of the load runs. */
+/** The entry point of {@code mq bench}, with one subcommand per benchmark. */
 @Command(
         name = "mq bench",
         description = "Measures mq beside what it is compared with: an echo in the same server, or other brokers.",

@@ -9,7 +9,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/** Tells what went wrong in a line where the failure says it, and leaves everything else to its stack trace. */
+/**
+ * Prints a short message for exceptions whose message explains the failure. All other exceptions are rethrown, so that
+ * their stack trace is printed.
+ */
 final class FailureReport implements IExecutionExceptionHandler {
 
     @Override
@@ -23,14 +26,16 @@ final class FailureReport implements IExecutionExceptionHandler {
         return command.getCommandSpec().exitCodeOnExecutionException();
     }
 
-    /** gRPC appends a stack trace to what a connection failed with. */
+    /**
+     * Keeps only the first line of gRPC and client errors, because gRPC appends a stack trace to connection failures.
+     */
     private static String text(Exception failure) {
         return failure instanceof IOException
                 ? failure.getMessage()
                 : failure.getMessage().lines().findFirst().orElse("");
     }
 
-    /** What a future failed with. */
+    /** Unwraps a {@link CompletionException}. */
     private static Exception cause(Exception failure) {
         return failure instanceof CompletionException && failure.getCause() instanceof Exception cause
                 ? cause
@@ -38,7 +43,7 @@ final class FailureReport implements IExecutionExceptionHandler {
     }
 
     private static boolean saysWhatWentWrong(Exception failure) {
-        // Exceptions of the file system have the file's name as their only message.
+        // The message of a file system exception is only the file name, which does not explain the failure.
         return (failure instanceof IOException && !(failure instanceof FileSystemException))
                 || failure instanceof MqException
                 || failure instanceof StatusRuntimeException;

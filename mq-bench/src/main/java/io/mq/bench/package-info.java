@@ -1,2 +1,4 @@
-/** Load runs. Each names what it compares with, and runs both in turn, in one go, on the same server. */
+/**
+ * Benchmarks. Comparative benchmarks alternate between the subject and a baseline within one run on the same machine.
+ */
 package io.mq.bench;

@@ -8,38 +8,39 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Two rates that are measured in turn, round after round, so that what else happens on the machine meets both of them.
+ * Compares two rates by measuring them alternately over several rounds, so that background load on the machine affects
+ * both equally.
  *
- * @param progress is told each round in a line
+ * @param progress receives one line of text per round
  */
 public record Comparison(Side measured, Side reference, Consumer<String> progress) {
 
-    /** What can be measured again and again. */
+    /** A repeatable throughput measurement. */
     @FunctionalInterface
     public interface Rate {
         double perSecond() throws IOException, InterruptedException;
     }
 
-    /** @param name what lines call it */
+    /** @param name the label in progress output */
     public record Side(String name, Rate rate) {}
 
-    /** The medians of all rounds. */
+    /** The median rate of each side over all rounds. */
     public record Medians(double measured, double reference) {
 
         public double ratio() {
             return measured / reference;
         }
 
-        /** Both and their ratio, by name. */
+        /** Returns both medians and their ratio as named results. */
         public Map<String, Object> figures() {
             return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", ratio()));
         }
     }
 
     /**
-     * Measures both sides once to warm up, which does not count, and then in these rounds.
+     * Measures both sides in one discarded warm-up round and then in the given number of rounds.
      *
-     * @param rounds one at least
+     * @param rounds at least 1
      */
     public Medians run(int rounds) throws IOException, InterruptedException {
         List<Double> measuredRates = new ArrayList<>();

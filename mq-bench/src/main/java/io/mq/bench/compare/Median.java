@@ -3,12 +3,12 @@ package io.mq.bench.compare;
 import java.util.Arrays;
 import java.util.List;
 
-/** The figure in the middle, which a round that was disturbed does not move. */
+/** Computes the median, which unlike the mean is not skewed by an outlier round. */
 public final class Median {
 
     private Median() {}
 
-    /** @param figures one at least */
+    /** @param figures at least one value */
     public static double of(List<Double> figures) {
         double[] sorted =
                 figures.stream().mapToDouble(Double::doubleValue).sorted().toArray();

@@ -1,2 +1,2 @@
-/** Two rates beside each other. */
+/** Compares a measured rate with a baseline. */
 package io.mq.bench.compare;

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 
-/** A topic whose messages new log groups read again and again. */
+/** A pre-filled topic that new log groups read from the beginning, to measure delivery throughput. */
 public final class Backlog {
 
     public static final int PARTITIONS = 6;
@@ -26,27 +26,27 @@ public final class Backlog {
     private final IntFunction<MqClient> clients;
     private long stored;
 
-    /** How many groups there have been: each begins anew. */
+    /** The number of groups created so far. Each read uses a new group name, so that it starts at the beginning. */
     private int groupsMade;
 
-    /** A filter that is true of one message in so many. */
+    /** A filter that matches one in every {@code oneIn} messages. */
     record Selection(String filter, int oneIn) {
 
         static final Selection ALL = new Selection("", 1);
     }
 
-    /** @param clients makes a new client for each number */
+    /** @param clients creates a new client for the given client number */
     public Backlog(ProducerConfig config, IntFunction<MqClient> clients) {
         this.config = config;
         this.clients = clients;
     }
 
-    /** Answers how many messages were stored a second. */
+    /** Publishes messages of the given size and returns the throughput in messages per second. */
     public double publish(int messages, int bytes) {
         return publish(messages, number -> Message.of(new byte[bytes]));
     }
 
-    /** @param message makes the message of each number */
+    /** @param message creates the message with the given index */
     double publish(int messages, IntFunction<Message> message) {
         stored += messages;
         try (MqClient client = clients.apply(0)) {
@@ -62,12 +62,15 @@ public final class Backlog {
         }
     }
 
-    /** Has new groups read everything at the same time; answers how many messages they got a second. */
+    /** Reads the whole topic with several new groups concurrently, and returns their total messages per second. */
     public double deliver(int groups) {
         return deliver(groups, Selection.ALL);
     }
 
-    /** The same for groups with a filter; answers how many messages they got past a second. */
+    /**
+     * Reads the whole topic with new groups that use a filter. Returns the messages scanned per second, including those
+     * that the filter skips.
+     */
     double deliver(int groups, Selection selection) {
         ExecutorService threads = Executors.newFixedThreadPool(groups);
         long start = System.nanoTime();

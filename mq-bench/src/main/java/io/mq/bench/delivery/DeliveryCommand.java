@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a version costs log groups on one node. */
+/** Compares the log group delivery throughput of two server versions on a single node. */
 @Command(
         name = "delivery",
         description = {
@@ -38,7 +38,7 @@ public final class DeliveryCommand implements Callable<Integer> {
     private static final int SMALL_BATCH_BYTES = 1 << 10;
     private static final Duration TURN = Duration.ofSeconds(1);
 
-    /** Both servers compile their code for so long. */
+    /** The number of discarded rounds that let the JIT of both servers warm up. */
     private static final int WARM_UP_ROUNDS = 5;
 
     @Option(

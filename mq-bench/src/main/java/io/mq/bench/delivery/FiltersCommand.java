@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a filter costs a log group. */
+/** Measures how a filter affects the delivery throughput of a log group. */
 @Command(
         name = "filters",
         description = {

@@ -1,2 +1,2 @@
-/** Delivery to log groups on one node: beside another version, and with filters. */
+/** Single-node benchmarks of delivery to log groups, comparing server versions and filters. */
 package io.mq.bench.delivery;

@@ -6,7 +6,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
-/** Keeps a number of messages unanswered, each answer sending the next, and counts the answers. Runs once. */
+/**
+ * A closed-loop load generator. It keeps a fixed number of requests in flight, sends a new request for each response,
+ * and counts the responses. An instance can run only once.
+ */
 abstract class ClosedLoop {
 
     private static final long POLL_MILLIS = 10;
@@ -16,16 +19,16 @@ abstract class ClosedLoop {
     private volatile boolean isOver;
     private volatile Throwable failure;
 
-    /** Opens the calls and sends the first messages. Answers how many calls there are. */
+    /** Starts the calls, sends the first requests and returns the number of calls. */
     abstract int start();
 
-    /** Answers per second. Returns when nothing is in flight any more. */
+    /** Runs for the given duration, waits for in-flight requests and returns the responses per second. */
     final double run(Duration duration) throws IOException {
         long start = System.nanoTime();
         return run(() -> System.nanoTime() - start >= duration.toNanos());
     }
 
-    /** The same, until this says that it is enough. */
+    /** Runs until {@code isEnough} returns true, waits for in-flight requests and returns the responses per second. */
     final double run(BooleanSupplier isEnough) throws IOException {
         long start = System.nanoTime();
         int calls = start();
@@ -49,7 +52,7 @@ abstract class ClosedLoop {
         }
     }
 
-    /** Whether nothing more is to be sent. */
+    /** Returns whether the measurement has ended, so that no more requests should be sent. */
     final boolean isOver() {
         return isOver;
     }
@@ -58,12 +61,12 @@ abstract class ClosedLoop {
         answers.increment();
     }
 
-    /** Ends the loop with this failure; its calls still have to end. */
+    /** Stops the loop with a failure. Each call must still report its end through {@link #ended}. */
     final void failed(Throwable cause) {
         failure = cause;
     }
 
-    /** One of the calls has come to its end. */
+    /** Reports that one call has ended. */
     final void ended() {
         ended.release();
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the commands of this package have in common: all but the calls they make. */
+/** Base class of the benchmarks that compare publishing with a gRPC echo. Subclasses supply the calls. */
 abstract class EchoCommand implements Callable<Integer> {
 
     @Mixin
@@ -62,15 +62,15 @@ abstract class EchoCommand implements Callable<Integer> {
 
     private final String name;
 
-    /** @param name of the workload in results */
+    /** @param name the workload name in the results */
     EchoCommand(String name) {
         this.name = name;
     }
 
-    /** A loop that publishes this payload. */
+    /** Creates a loop that publishes the payload. */
     abstract ClosedLoop publish(Channel channel, String topic, ByteString payload, int messagesInFlight);
 
-    /** A loop that has this payload echoed. */
+    /** Creates a loop that sends the payload to the echo RPC. */
     abstract ClosedLoop echo(Channel channel, ByteString payload, int messagesInFlight);
 
     @Override
@@ -103,7 +103,7 @@ abstract class EchoCommand implements Callable<Integer> {
 
     private void report(Medians medians, Map<String, Object> memory) {
         Map<String, Object> figures = new LinkedHashMap<>();
-        // People have been told the medians after the rounds.
+        // In human-readable output, the progress lines have already shown the medians.
         if (!output.isForPeople()) {
             figures.put("workload", name);
             figures.put("bytes", (long) bytes);

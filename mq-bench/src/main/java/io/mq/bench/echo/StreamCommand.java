@@ -15,7 +15,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One message per frame of a stream, many in flight: PublishStream beside PingStream. */
+/** Compares PublishStream with the PingStream echo, using one message per frame and many frames in flight. */
 @Command(
         name = "stream",
         description = {
@@ -60,7 +60,7 @@ public final class StreamCommand extends EchoCommand {
         return results.stream().map(FrameResult::hasWritten).toList();
     }
 
-    /** A frame whose batch has one message. */
+    /** Creates a request whose frame contains a single message. */
     static PublishStreamRequest frame(ByteString payload) {
         return PublishStreamRequest.newBuilder()
                 .setFrame(PublishFrame.newBuilder().setFrameId(1).setBatch(SingleMessage.batch(payload)))

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * All messages on one stream, each of which is answered. The first request opens the stream: the others wait for its
- * answer, which does not count.
+ * A closed loop that sends all requests on one bidirectional stream. The first request initializes the stream; its
+ * response is not counted and starts the load.
  *
- * <p>After the first request everything happens on the thread that serves the socket. How much may be unanswered is all
- * that bounds what is sent, so whether the stream is ready is not asked.
+ * <p>After the first request, all code runs on the Netty event loop thread. Only the in-flight limit throttles sending,
+ * so gRPC's ready state is not checked.
  */
 final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
 
@@ -29,7 +29,7 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     private boolean isOpen;
     private int unanswered;
 
-    /** @param outcomes of an answer: for each request that it is for, whether that has succeeded */
+    /** @param outcomes maps a response to one success flag for each request that it covers */
     StreamLoop(
             Channel channel,
             MethodDescriptor<Q, A> method,

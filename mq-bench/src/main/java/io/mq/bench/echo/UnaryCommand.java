@@ -8,7 +8,7 @@ import io.mq.proto.PingRequest;
 import io.mq.proto.PublishRequest;
 import picocli.CommandLine.Command;
 
-/** One message per unary call, many in flight: Publish beside Ping. */
+/** Compares unary Publish with the Ping echo, using one message per call and many calls in flight. */
 @Command(
         name = "unary",
         description = "One message per call, fsync before the answer, beside an echo of the same size (Ping).",

@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 
-/** One call per message. */
+/** A closed loop that makes one unary call per message. */
 final class UnaryLoop<Q, A> extends ClosedLoop {
 
     private final Channel channel;

@@ -1,2 +1,2 @@
-/** Publishing one message at a time beside an echo of the same size, which is the most that gRPC lets through. */
+/** Compares single-message publishing with an echo of the same size, which shows the upper limit that gRPC allows. */
 package io.mq.bench.echo;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What shards cost a cluster, or a version. */
+/** Compares a three-node cluster with a single-shard baseline cluster, which may run another server version. */
 @Command(
         name = "clusters",
         description = {
@@ -131,7 +131,7 @@ public final class ClustersCommand implements Callable<Integer> {
         }
     }
 
-    /** The longest delay of each partition after a kill. */
+    /** Kills a leader and returns statistics over each partition's longest delivery delay during the failover. */
     private DoubleSummaryStatistics gaps(DeliveringCluster cluster) throws Exception {
         Node killed;
         List<Double> gaps;

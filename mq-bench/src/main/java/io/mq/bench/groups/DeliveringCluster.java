@@ -21,26 +21,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Three nodes with messages that consumer groups read again and again. */
+/** A three-node cluster with a pre-filled topic that consumer groups read repeatedly. */
 final class DeliveringCluster implements Closeable {
 
     static final String TOPIC = "bench-groups";
     private static final int NODES = 3;
     static final int PARTITIONS = Backlog.PARTITIONS;
 
-    /** Six application servers that boot at once take minutes on two cores. */
+    /** The startup timeout. Two clusters have six application servers, which take minutes to start on two cores. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Cluster cluster;
 
-    /** Of each node, what it had done after the warm-up; empty until then. */
+    /** Each node's counters at the end of the warm-up. Empty until then. */
     private List<Work> before = List.of();
 
     private final Backlog backlog = new Backlog(ProducerConfig.builder(TOPIC).build(), this::client);
     private boolean isWarm;
 
-    /** What a node has delivered, and the processor time that it has taken for whatever it has done. */
+    /** The messages and bytes that a node has delivered, and its total CPU time for all activity. */
     record Work(long messages, long bytes, long cpuNanos) {
 
         private Work since(Work earlier) {
@@ -57,7 +57,7 @@ final class DeliveringCluster implements Closeable {
         return start(shards, Optional.empty());
     }
 
-    /** @param jar of another version's server */
+    /** @param jar the server jar of another version, or empty for this version */
     static DeliveringCluster start(int shards, Optional<Path> jar) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("mq-bench-groups");
         ServerOptions options = ServerOptions.in(directory).with("mq.cluster.shards", Integer.toString(shards));
@@ -73,7 +73,7 @@ final class DeliveringCluster implements Closeable {
         }
     }
 
-    /** A client that asks the nodes in another order than the one before. */
+    /** Creates a client. The node addresses are rotated by {@code number}, so that clients start at different nodes. */
     MqClient client(int number) {
         List<String> addresses =
                 new ArrayList<>(cluster.nodes().stream().map(Node::grpcAddress).toList());
@@ -81,12 +81,15 @@ final class DeliveringCluster implements Closeable {
         return MqClient.forAddresses(addresses).build();
     }
 
-    /** Answers how many messages were stored a second. */
+    /** Publishes messages of the given size and returns the throughput in messages per second. */
     double publish(int messages, int bytes) {
         return backlog.publish(messages, bytes);
     }
 
-    /** Has new groups read everything at the same time; answers how many messages they got a second. */
+    /**
+     * Reads the whole topic with several new groups concurrently, and returns their total messages per second. The
+     * first call is the warm-up.
+     */
     double deliver(int groups) throws IOException {
         boolean isFirstThatCounts = isWarm && before.isEmpty();
         before = isFirstThatCounts ? total() : before;
@@ -94,7 +97,7 @@ final class DeliveringCluster implements Closeable {
         return backlog.deliver(groups);
     }
 
-    /** kill -9 of the node that leads the first shard. */
+    /** Kills the leader of the first shard with SIGKILL and returns that node. */
     Node killLeader() {
         Node leader = cluster.leader().orElseThrow();
         leader.kill();
@@ -106,7 +109,7 @@ final class DeliveringCluster implements Closeable {
         cluster.awaitReady(READY_LIMIT);
     }
 
-    /** With what the nodes say of themselves. */
+    /** Creates an exception that includes the status reported by each node. */
     StuckException stuck(String what) throws InterruptedException {
         return cluster.stuck(what);
     }
@@ -115,7 +118,7 @@ final class DeliveringCluster implements Closeable {
         return cluster.residentMegabytesMax();
     }
 
-    /** What each node has done since the warm-up. */
+    /** Returns each node's counters since the warm-up. */
     List<Work> work() throws IOException {
         List<Work> now = total();
         List<Work> work = new ArrayList<>();

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Messages at a steady rate through all partitions of a topic of their own, and how long each takes from when it was due. */
+/**
+ * Publishes at a fixed rate to all partitions of a new topic, and measures each message's delay from its scheduled send
+ * time to its delivery.
+ */
 final class Flow implements AutoCloseable {
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -30,12 +33,12 @@ final class Flow implements AutoCloseable {
     private final Producer producer;
     private final Semaphore arrived = new Semaphore(0);
 
-    /** In milliseconds, by the place of the message: one that comes twice counts once. */
+    /** Delays in milliseconds, keyed by partition and offset so that a redelivered message counts only once. */
     private final Map<Place, Double> delays = new ConcurrentHashMap<>();
 
     private record Place(int partition, long offset) {}
 
-    /** @param client closed with the flow */
+    /** @param client the client to use, which is closed when this object is closed */
     Flow(MqClient client) {
         String name = "bench-flow-" + UUID.randomUUID();
         this.client = client;
@@ -53,7 +56,7 @@ final class Flow implements AutoCloseable {
         }
     }
 
-    /** Sends for so long; answers the delays in each partition when all have arrived. */
+    /** Publishes for the given time, waits for all messages to arrive and returns the delays of each partition. */
     Collection<List<Double>> run(Duration time) throws IOException, InterruptedException {
         Set<Place> before = Set.copyOf(delays.keySet());
         int count = (int) (time.toNanos() / INTERVAL_NANOS);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What many groups are sent where all nodes serve them, beside a cluster in which one node does. */
+/** Compares delivery to many consumer groups in a cluster with several shards and in one with a single shard. */
 @Command(
         name = "groups",
         description = {
@@ -91,7 +91,7 @@ public final class GroupsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** @param work of each node */
+    /** Summarizes each node's share of the delivered bytes, and its bytes and CPU time per message. */
     static Map<String, Object> nodes(List<Work> work) {
         double all = work.stream().mapToLong(Work::bytes).sum();
         List<Double> shares = new ArrayList<>();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the loss of a node does to many members. */
+/** Measures how long many consumer groups take to rebalance after a node is killed. */
 @Command(
         name = "members",
         description =
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class MembersCommand implements Callable<Integer> {
 
-    /** With their lanes, they have fewer calls than one connection may. */
+    /** Keeps a client's calls, including its per-shard streams, below the server's limit per connection. */
     private static final int MEMBERS_PER_CLIENT = 250;
 
     private static final int ASKED_AT_ONCE = 100;
@@ -119,7 +119,7 @@ public final class MembersCommand implements Callable<Integer> {
         return "group-" + group;
     }
 
-    /** Answers after how many milliseconds each group was seen settled. */
+    /** Waits until every group has all its members and a balanced assignment, and returns the elapsed milliseconds. */
     private long awaitSettled() throws TimeoutException {
         long start = System.nanoTime();
         Deque<String> unsettled = IntStream.range(0, groups)

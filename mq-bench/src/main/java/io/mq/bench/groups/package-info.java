@@ -1,2 +1,2 @@
-/** What a cluster delivers to many consumer groups. */
+/** Cluster benchmarks: delivery to many consumer groups, rebalancing and failover. */
 package io.mq.bench.groups;

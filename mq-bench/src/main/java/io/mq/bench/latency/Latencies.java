@@ -4,8 +4,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
 /**
- * How long messages took, in nanoseconds from the moment at which each was due: to their acknowledgement and to their
- * delivery. Safe for use by any thread.
+ * Histograms of acknowledgement and delivery latency, in nanoseconds from each message's scheduled send time.
+ * Thread-safe.
  */
 public record Latencies(Histogram acknowledged, Histogram delivered) {
 
@@ -15,12 +15,12 @@ public record Latencies(Histogram acknowledged, Histogram delivered) {
         this(new SynchronizedHistogram(SIGNIFICANT_DIGITS), new SynchronizedHistogram(SIGNIFICANT_DIGITS));
     }
 
-    /** In milliseconds. */
+    /** Returns a percentile in milliseconds. */
     public static double percentile(Histogram nanos, double percentile) {
         return nanos.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /** In milliseconds. */
+    /** Returns the maximum in milliseconds. */
     public static double max(Histogram nanos) {
         return nanos.getMaxValue() / 1e6;
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** From publishing to delivery at a fixed rate. */
+/** Measures publish-to-delivery latency at a fixed message rate. */
 @Command(
         name = "latency",
         description = "From publishing to delivery at a fixed rate, one producer and one subscriber.",

@@ -20,10 +20,10 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * One producer at a fixed rate and one subscriber, each on a connection of its own. Each message carries the moment at
- * which it was due, not at which it was sent, so a server that stalls is charged for all that it kept waiting.
+ * Runs one fixed-rate producer and one subscriber on separate connections. Latency is measured from each message's
+ * scheduled send time instead of its actual send time, which avoids coordinated omission.
  *
- * <p>For one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class PacedTraffic implements Closeable {
 
@@ -36,7 +36,7 @@ public final class PacedTraffic implements Closeable {
     private final ManagedChannel consumer;
     private final MessageQueueServiceStub publisher;
 
-    /** What is being measured; null while nothing is. */
+    /** The histograms of the current measurement, or null between measurements. */
     private volatile Latencies present;
 
     private volatile boolean isClosing;
@@ -45,8 +45,8 @@ public final class PacedTraffic implements Closeable {
     /**
      * Creates the topic and subscribes to it.
      *
-     * @param perSecond messages
-     * @param bytes of a payload, 8 at least
+     * @param perSecond the publish rate in messages per second
+     * @param bytes the payload size, at least 8
      */
     public PacedTraffic(Endpoint server, String topic, int perSecond, int bytes) {
         this.topic = topic;
@@ -67,18 +67,18 @@ public final class PacedTraffic implements Closeable {
     }
 
     /**
-     * Publishes and looks at nothing.
+     * Publishes for the given duration without recording latencies.
      *
-     * @throws IOException where a call fails
+     * @throws IOException if a call fails
      */
     public void warmUp(Duration duration) throws IOException {
         publish(duration);
     }
 
     /**
-     * Publishes and takes the times.
+     * Publishes for the given duration and returns the recorded latencies.
      *
-     * @throws IOException where a call fails
+     * @throws IOException if a call fails
      */
     public Latencies measure(Duration duration) throws IOException {
         Latencies latencies = new Latencies();

@@ -1,2 +1,2 @@
-/** From publishing to delivery at a fixed rate, which is what the patience of an application is made of. */
+/** Measures publish-to-delivery latency at a fixed message rate. */
 package io.mq.bench.latency;

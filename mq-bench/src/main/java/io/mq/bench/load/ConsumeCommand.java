@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** Consumers alone: they read what producers have published before, all of it. */
+/** Measures consumer throughput on previously published messages, with no producers running. */
 @Command(
         name = "consume",
         description = "Consumers alone: they read what producers have published before, all of it.",

@@ -11,7 +11,7 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** One member of a group on a thread of its own, which looks at every message and commits every second. */
+/** A consumer group member on its own thread, which reads every message and commits once per second. */
 final class ConsumerLoad implements Closeable {
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -42,7 +42,7 @@ final class ConsumerLoad implements Closeable {
                     long due = 0;
                     for (ConsumedMessage message : batch) {
                         long its = message.payload().getLong(0);
-                        // Messages of one stamp share a measurement.
+                        // Record only one latency sample for consecutive messages with the same timestamp.
                         if (its != due) {
                             due = its;
                             delivered.took(due);

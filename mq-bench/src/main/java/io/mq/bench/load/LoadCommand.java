@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the commands of this package have in common: all but what they have a run do. */
+/** Base class of the produce, consume and mixed benchmarks. Subclasses choose which load to run. */
 abstract class LoadCommand implements Callable<Integer> {
 
     @Mixin
@@ -25,7 +25,7 @@ abstract class LoadCommand implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
     private boolean isHelpWanted;
 
-    /** Runs the load and returns the figures. */
+    /** Runs the load and returns the results by name. */
     abstract Map<String, Object> run(LoadRun run) throws IOException, InterruptedException;
 
     @Override

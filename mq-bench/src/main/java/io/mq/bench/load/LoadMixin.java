@@ -4,7 +4,7 @@ import io.mq.batch.Compression;
 import io.mq.bench.option.WholeNumber;
 import picocli.CommandLine.Option;
 
-/** The size and the shape of a load. */
+/** The options that define a load: message size, rate, duration and the number of clients. */
 public final class LoadMixin {
 
     @Option(

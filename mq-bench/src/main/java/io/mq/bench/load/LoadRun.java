@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Producers, consumers or both on a topic of their own, for a time. */
+/** One timed run of producers, consumers or both on a new topic. */
 final class LoadRun {
 
     private final Endpoint server;
@@ -51,8 +51,8 @@ final class LoadRun {
     }
 
     /**
-     * Publishes for the time of the measurement and then reads all of it twice, with the clock running from the beginning
-     * of the second time to its last message.
+     * Publishes for the measurement time, then reads all messages twice. The first read is a warm-up and the second is
+     * timed.
      */
     Map<String, Object> consume() throws IOException, InterruptedException {
         withProducers();
@@ -80,7 +80,7 @@ final class LoadRun {
         consumers.clear();
     }
 
-    /** Runs the load and answers its figures. */
+    /** Runs the load and returns the results by name. */
     Map<String, Object> run(String workload) throws IOException, InterruptedException {
         consumers.forEach(ConsumerLoad::start);
         producers.forEach(ProducerLoad::start);

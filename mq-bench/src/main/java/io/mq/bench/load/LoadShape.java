@@ -4,28 +4,30 @@ import io.mq.batch.Compression;
 import io.mq.client.Message;
 
 /**
- * What the messages of a load are and where they go.
+ * The message size, partitioning and compression of a load.
  *
- * @param bytes of a payload, 8 at least
- * @param partitions of the topic
+ * @param bytes the payload size, at least 8
+ * @param partitions the number of partitions in the topic
  */
 public record LoadShape(int bytes, int partitions, Spread spread, Compression codec) {
 
-    /** Who chooses a message's partition. */
+    /** How each message's partition is chosen. */
     public enum Spread {
-        /** The load does: each message goes to the next one, so that all batches fill at once, as they do with many keys. */
+        /**
+         * Round-robin per message, so that the batches of all partitions fill concurrently, as they do with many keys.
+         */
         IN_TURN,
 
-        /** The client does, as for any message without a key. */
+        /** The client library chooses the partition, as it does for any message without a key. */
         KEYLESS
     }
 
-    /** Not compressed. */
+    /** Creates a shape without compression. */
     public static LoadShape of(int bytes, int partitions, Spread spread) {
         return new LoadShape(bytes, partitions, spread, Compression.NONE);
     }
 
-    /** @param number of the message among those of its producer */
+    /** @param number the index of the message within its producer */
     Message message(byte[] payload, long number) {
         Message message = Message.of(payload);
         return spread == Spread.KEYLESS ? message : message.toPartition((int) (number % partitions));

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Counts what happens while the clock runs, and how long each took. Safe for use by any thread. */
+/** Counts messages and records their latencies between {@link #start} and {@link #stop}. Thread-safe. */
 final class Meter {
 
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -37,7 +37,7 @@ final class Meter {
         }
     }
 
-    /** @param sinceNanos when it was due */
+    /** @param sinceNanos the message's scheduled send time, from {@link System#nanoTime} */
     void took(long sinceNanos) {
         if (isRunning) {
             nanos.recordValue(Math.max(0, System.nanoTime() - sinceNanos));
@@ -52,7 +52,7 @@ final class Meter {
         return count.sum() / ((stopNanos - startNanos) / 1e9);
     }
 
-    /** Percentiles in milliseconds. */
+    /** Returns latency percentiles in milliseconds, with the prefix added to each name. */
     Map<String, Object> millis(String prefix) {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put(prefix + "_p50_ms", nanos.getValueAtPercentile(50) / 1e6);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** Producers and consumers at the same time, and how long a message takes from one to the other. */
+/** Runs producers and consumers concurrently and measures throughput and end-to-end latency. */
 @Command(
         name = "mixed",
         description = "Producers and consumers at the same time, and how long a message takes from one to the other.",

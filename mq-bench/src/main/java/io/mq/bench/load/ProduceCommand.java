@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** Producers alone: how many messages are acknowledged, and after how long. */
+/** Measures producer throughput and acknowledgement latency, with no consumers running. */
 @Command(
         name = "produce",
         description = "Producers alone: how many messages are acknowledged, and after how long.",

@@ -12,14 +12,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One producer on a thread of its own. At a rate, each message carries the moment at which it was due, not at which it
- * was sent, so a server that stalls is charged for all that it kept waiting; without one, the moment of its send.
+ * A producer on its own thread. At a fixed rate, each message carries its scheduled send time, which avoids coordinated
+ * omission. At an unlimited rate, it carries its actual send time.
  */
 final class ProducerLoad implements Closeable {
 
     /**
-     * Without a rate, this many messages share a time stamp: to read the clock costs as much as to send a small
-     * message.
+     * At an unlimited rate, this many messages share one timestamp, because reading the clock costs as much as sending
+     * a small message.
      */
     private static final int SENDS_PER_STAMP = 64;
 
@@ -33,7 +33,7 @@ final class ProducerLoad implements Closeable {
     private final Thread thread = new Thread(this::send, "load-producer");
     private volatile boolean isClosing;
 
-    /** @param perSecond messages; 0 for as many as possible */
+    /** @param perSecond the rate in messages per second, or 0 for unlimited */
     ProducerLoad(
             Endpoint server,
             String topic,
@@ -49,7 +49,7 @@ final class ProducerLoad implements Closeable {
         this.shape = shape;
         this.acknowledged = acknowledged;
         this.failure = failure;
-        // Half of it noise, so that a codec has something to do and something to find.
+        // Make the payload half zeros and half random bytes, so that it is only partly compressible.
         byte[] half = new byte[noise.length / 2];
         new Random(1).nextBytes(half);
         System.arraycopy(half, 0, noise, noise.length - half.length, half.length);
@@ -93,7 +93,7 @@ final class ProducerLoad implements Closeable {
         });
     }
 
-    /** Waits until all messages are acknowledged or have failed. */
+    /** Stops sending and waits until every message has been acknowledged or has failed. */
     @Override
     public void close() {
         isClosing = true;

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * How many messages of one producer are acknowledged per second. Each measurement has a topic of its own, which is
- * deleted after it: what many of them store would not fit on the disk.
+ * Measures the acknowledged messages per second of one producer. Each measurement creates a topic and deletes it
+ * afterwards, because the data of many measurements would fill the disk.
  */
 public final class PublishRate implements Rate {
 

@@ -1,2 +1,2 @@
-/** Load on one server by mq's own client, of the size and shape that is asked for. */
+/** Configurable producer and consumer load on one server, using mq's Java client. */
 package io.mq.bench.load;

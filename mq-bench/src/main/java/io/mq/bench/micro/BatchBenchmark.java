@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** Making, checking and reading batches; per message. */
+/** Measures the time per message to build, validate and read record batches. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -57,7 +57,7 @@ public class BatchBenchmark {
         return builder.build();
     }
 
-    /** What a server does with a batch that comes in. */
+    /** Parses and validates a batch, as the server does on receipt. */
     @Benchmark
     public RecordBatch parseAndCheck() throws IOException {
         RecordBatch parsed = BatchParser.parse(new ProtoInput(new ByteArrayInputStream(message), message.length));
@@ -65,7 +65,7 @@ public class BatchBenchmark {
         return parsed;
     }
 
-    /** The same where the topic has compressed batches validated. */
+    /** Also decompresses and validates the records, as the server does if the topic validates compressed batches. */
     @Benchmark
     public RecordBatch parseCheckAndRestore() throws IOException {
         RecordBatch parsed = parseAndCheck();
@@ -73,7 +73,7 @@ public class BatchBenchmark {
         return parsed;
     }
 
-    /** What a consumer does with a batch that comes in, but for its checksums. */
+    /** Reads each payload as a consumer does, but without verifying checksums. */
     @Benchmark
     public void readPayloads(Blackhole blackhole) {
         for (ByteBuffer record : batch.records()) {

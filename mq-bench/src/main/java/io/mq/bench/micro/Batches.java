@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** What goes through the benchmarks: batches of a thousand messages of 100 bytes, half noise and half zeros. */
+/** Test data for the microbenchmarks: batches of 1000 messages, each with 50 random bytes and 50 zero bytes. */
 final class Batches {
 
     static final int MESSAGES = 1000;
 
     private static final int MESSAGE_BYTES = 100;
 
-    /** The tag and the length that make a batch a field of another message. */
+    /** The size of the protobuf tag and length prefix that precede a batch embedded in another message. */
     private static final int FRAME_BYTES = 5;
 
     private Batches() {}
@@ -29,7 +29,7 @@ final class Batches {
         return new Record(Optional.empty(), ByteBuffer.wrap(payload), List.of());
     }
 
-    /** A batch as a client sends it. */
+    /** Returns a serialized batch as a client sends it, without the tag and length prefix. */
     static byte[] message(Compression compression) {
         ByteBuffer bytes = batch(compression).bytes();
         byte[] message = new byte[bytes.remaining() - FRAME_BYTES];

@@ -32,7 +32,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Commands made durable, with a state machine that does nothing: one round of the journal for each call. */
+/**
+ * Measures the time to append commands to the journal and fsync them, with a no-op state machine. Each invocation is
+ * one group commit.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -43,7 +46,7 @@ public class JournalBenchmark {
     private static final int QUEUE_BYTES = 64 << 20;
     private static final PartitionId PARTITION = new PartitionId(1, 0);
 
-    /** Batches that share a round. */
+    /** The number of batches per group commit. */
     @Param({"1", "8"})
     private int batches;
 
@@ -84,7 +87,7 @@ public class JournalBenchmark {
             all[i] = journal.submit(new AppendCommand(PARTITION, batch));
         }
         CompletableFuture.allOf(all).join();
-        // Files whose commands are in a checkpoint are used again.
+        // Release the entries as a checkpoint would, so that the journal reuses its files.
         journal.release(LogPosition.of(Long.MAX_VALUE));
     }
 
@@ -93,7 +96,7 @@ public class JournalBenchmark {
         private static final Appended APPENDED = new Appended(0, false);
 
         @Override
-        @SuppressWarnings("unchecked") // Nothing but appends is submitted.
+        @SuppressWarnings("unchecked") // Only append commands are submitted.
         public <R> R apply(long index, Command<R> command) {
             return (R) APPENDED;
         }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs the benchmarks of this package. */
+/** Runs the JMH microbenchmarks in this package. */
 @Command(
         name = "micro",
         description = {

@@ -27,15 +27,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * From the bytes that a client has sent to its acknowledgement: parsed, checked, journaled, forced and in the log of the
- * real broker; per message. What is published together shares a force or a few.
+ * Measures the time per message of a real broker's publish path: parsing, validation, journaling, fsync and log append.
+ * Concurrent publishes share one or a few fsyncs.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class PublishBenchmark {
 
-    /** Together more than the 256 KiB from which the journal refers to batches instead of holding them. */
+    /**
+     * Enough batches to exceed 256 KiB, above which the journal stores references to batches instead of their content.
+     */
     static final int PLACED = 8;
 
     @Param({"false", "true"})
@@ -46,7 +48,7 @@ public class PublishBenchmark {
     private byte[] message;
     private PublishRequest request;
 
-    /** One for each iteration: what all of them store would not fit on a small disk. */
+    /** Each iteration uses a new topic, because the data of all iterations would not fit on a small disk. */
     private String topic;
 
     private int iterations;
@@ -75,28 +77,28 @@ public class PublishBenchmark {
         temporary.close();
     }
 
-    /** A batch that the journal holds whole. */
+    /** Publishes one batch, which is small enough to be stored inline in the journal. */
     @Benchmark
     @OperationsPerInvocation(Batches.MESSAGES)
     public void batch() {
         publishAll(1, this::publishBatch);
     }
 
-    /** Batches that are forced where they stay, with a reference in the journal. */
+    /** Publishes batches that are fsynced directly in the partition log, with only a reference in the journal. */
     @Benchmark
     @OperationsPerInvocation(PLACED * Batches.MESSAGES)
     public void batchesPlaced() {
         publishAll(PLACED, this::publishBatch);
     }
 
-    /** As many calls in flight as there are messages in a batch, each with a message. */
+    /** Publishes one batch's worth of messages as concurrent single-message calls. */
     @Benchmark
     @OperationsPerInvocation(Batches.MESSAGES)
     public void messages() {
         publishAll(Batches.MESSAGES, number -> broker.publisher().publish(request));
     }
 
-    /** Messages in the topic. */
+    /** Returns the number of messages in the topic. */
     long stored() {
         return broker.topics().describe(topic).messages();
     }
@@ -109,7 +111,9 @@ public class PublishBenchmark {
         CompletableFuture.allOf(all).join();
     }
 
-    /** A broker stamps what it is given, so each batch is parsed anew, as a server does. */
+    /**
+     * Parses a new copy of the batch for each publish, as a server does, because the broker modifies the batch header.
+     */
     private CompletableFuture<Published> publishBatch(int number) {
         try {
             return broker.batchPublisher()

@@ -16,12 +16,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** A broker on the real disk with all defaults, which is gone with all it has stored when it is closed. */
+/** A broker with default settings in a temporary directory on disk. Closing it deletes the directory. */
 record TemporaryBroker(Broker broker, Path directory) implements Closeable {
 
     private static final String MASTER_KEY = "5a".repeat(32);
 
-    /** @param isEncrypted whether it stores nothing that can be read without a key */
+    /** @param isEncrypted whether encryption at rest is enabled */
     static TemporaryBroker open(boolean isEncrypted) throws IOException {
         Path directory = Files.createTempDirectory("mq-micro");
         Map<String, String> settings = Map.of(
@@ -44,7 +44,7 @@ record TemporaryBroker(Broker broker, Path directory) implements Closeable {
         Directories.delete(directory);
     }
 
-    /** Keeps nothing, since the broker is never started again. */
+    /** Discards checkpoints, because this broker is never restarted. */
     private static final class NoStore implements CheckpointStore {
 
         @Override

@@ -1,2 +1,2 @@
-/** The parts on a message's way by themselves, with what each allocates. Measured by JMH. */
+/** JMH microbenchmarks that measure the time and allocations of individual components on the message path. */
 package io.mq.bench.micro;

@@ -3,15 +3,15 @@ package io.mq.bench.neighbours;
 import java.io.Closeable;
 
 /**
- * A client that behaves badly, on connections of its own, from {@link #begin} until it is closed. Before, it connects
- * and makes what it needs.
+ * A misbehaving client with its own connections. It connects and prepares when it is created, and misbehaves from
+ * {@link #begin} until it is closed.
  */
 interface BadNeighbour extends Closeable {
 
-    /** To be called once. */
+    /** Starts misbehaving. Must be called only once. */
     void begin();
 
-    /** How many times it has misbehaved. */
+    /** Returns the number of misbehaving actions so far. */
     long acts();
 
     @Override

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Batches as any client may make them: sound ones, and ones that a server must refuse. */
+/** Builds wire-format batches, both valid ones and malformed ones that the server must reject. */
 final class Batches {
 
     private Batches() {}
 
-    /** One message of so many bytes. */
+    /** Creates a valid batch with one message of the given size. */
     static RecordBatch sound(int bytes) {
         return SingleMessage.batch(ByteString.copyFrom(new byte[bytes]));
     }
@@ -31,7 +31,7 @@ final class Batches {
         return batch.setRecordsCrc((int) crc.getValue()).build();
     }
 
-    /** One of each kind of damage; but for the first, the checksum is right. */
+    /** Returns one batch for each kind of corruption. Only the first has a wrong checksum. */
     static List<RecordBatch> damaged(int bytes) {
         RecordBatch sound = sound(bytes);
         return List.of(

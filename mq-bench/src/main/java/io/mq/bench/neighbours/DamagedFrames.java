@@ -9,7 +9,7 @@ import io.mq.proto.PublishStreamResponse;
 import io.mq.proto.RecordBatch;
 import java.util.List;
 
-/** Sends one damaged frame after the other; each is refused, and the stream goes on. */
+/** Sends malformed frames on one publish stream. The server rejects each frame but keeps the stream open. */
 final class DamagedFrames extends PacedNeighbour {
 
     private static final String TOPIC = "bench-damaged-frames";

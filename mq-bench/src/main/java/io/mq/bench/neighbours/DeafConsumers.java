@@ -17,7 +17,7 @@ import io.mq.proto.PublishBatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Consumers for which more is stored than their sockets hold, who have credit for all of it and read nothing. */
+/** Consumers that grant credit for a backlog larger than their socket buffers and then never read it. */
 final class DeafConsumers implements BadNeighbour {
 
     private static final String TOPIC = "bench-deaf-consumers";
@@ -76,7 +76,7 @@ final class DeafConsumers implements BadNeighbour {
         }
     }
 
-    /** Consumers that were opened. */
+    /** Returns the number of consumers opened. */
     @Override
     public long acts() {
         return consumers;
@@ -87,7 +87,7 @@ final class DeafConsumers implements BadNeighbour {
         channels.forEach(ManagedChannel::shutdownNow);
     }
 
-    /** Takes the first answer, which is that it is ready, and no other. */
+    /** Reads only the first response, which confirms that the stream is ready. */
     private static final class DeafConsumer extends Ignored<ConsumeResponse>
             implements ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
 

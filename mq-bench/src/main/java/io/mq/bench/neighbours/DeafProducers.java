@@ -14,7 +14,8 @@ import io.mq.proto.PublishStreamResponse;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Streams of small frames whose producers read no answer but the first: they send until the server reads no further.
+ * Producers that stream small frames but read only the first response. They keep sending until the server applies
+ * back-pressure.
  */
 final class DeafProducers implements BadNeighbour {
 
@@ -22,7 +23,10 @@ final class DeafProducers implements BadNeighbour {
     private static final int PRODUCERS = 10;
     private static final int PAYLOAD_BYTES = 10;
 
-    /** The smallest window there is, since everything that fits into it is still published at full speed. */
+    /**
+     * The smallest HTTP/2 flow control window, because the server accepts frames at full speed until their responses
+     * fill the window.
+     */
     private static final int WINDOW_BYTES = 65_535;
 
     private static final PublishStreamRequest INIT = PublishStreamRequest.newBuilder()
@@ -50,7 +54,7 @@ final class DeafProducers implements BadNeighbour {
         }
     }
 
-    /** Frames that went out. */
+    /** Returns the number of frames sent. */
     @Override
     public long acts() {
         return frames.sum();

@@ -4,22 +4,22 @@ import io.mq.bench.latency.Latencies;
 import org.HdrHistogram.Histogram;
 
 /**
- * What well-behaved traffic notices of one bad neighbour.
+ * The effect of one misbehaving client on the delivery latency of normal traffic.
  *
- * @param neighbour its name, or {@link #ALONE}
- * @param acts how many times it misbehaved, over all measurements
- * @param delivered of the well-behaved traffic beside it, in nanoseconds
+ * @param neighbour the name of the misbehaving client, or {@link #ALONE}
+ * @param acts the number of misbehaving actions over all measurements
+ * @param delivered the delivery latencies of the normal traffic, in nanoseconds
  */
 record Effect(String neighbour, long acts, Histogram delivered) {
 
-    /** The traffic without any neighbour. */
+    /** The name of the baseline measurement, which has no misbehaving client. */
     static final String ALONE = "none";
 
     double millis(double percentile) {
         return Latencies.percentile(delivered, percentile);
     }
 
-    /** How much longer the slowest hundredth takes than without the neighbour. */
+    /** Returns the p99 latency divided by the baseline's p99 latency. */
     double p99Ratio(Effect alone) {
         return millis(99) / alone.millis(99);
     }

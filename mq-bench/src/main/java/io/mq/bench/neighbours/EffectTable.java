@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** How effects are printed: the first is that of no neighbour, with which the others are compared. */
+/** Formats the results as a table or as JSON. The first entry must be the baseline without a misbehaving client. */
 final class EffectTable {
 
     private EffectTable() {}
@@ -27,7 +27,7 @@ final class EffectTable {
         return text.toString();
     }
 
-    /** A line for each. */
+    /** Formats each result as one line of JSON. */
     static String json(List<Effect> effects) {
         return effects.stream()
                 .map(effect -> Json.of(figures(effect, effects.get(0))) + System.lineSeparator())

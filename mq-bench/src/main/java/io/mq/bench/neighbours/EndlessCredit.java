@@ -8,7 +8,7 @@ import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Credit;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 
-/** Consumers that give the largest credit there is, twice, and leave. */
+/** Opens consumers that grant the maximum credit twice, overflowing a long, and then disconnect. */
 final class EndlessCredit extends PacedNeighbour {
 
     private static final String TOPIC = "bench-endless-credit";

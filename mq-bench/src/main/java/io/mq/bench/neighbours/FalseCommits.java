@@ -7,7 +7,7 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 
-/** Commits what it was never sent, in a generation that there never was. */
+/** Commits offsets that it never received, using a generation that never existed. */
 final class FalseCommits extends PacedNeighbour {
 
     private static final String TOPIC = "bench-false-commits";

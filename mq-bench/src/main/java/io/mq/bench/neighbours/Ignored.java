@@ -2,7 +2,7 @@ package io.mq.bench.neighbours;
 
 import io.grpc.stub.StreamObserver;
 
-/** Answers that nobody cares for. */
+/** A stream observer that ignores all responses and errors. */
 class Ignored<T> implements StreamObserver<T> {
 
     @Override

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The bad neighbours that there are. */
+/** The available kinds of misbehaving client. */
 enum Neighbour {
     DAMAGED_FRAMES(
             "damaged-frames", "1,000 damaged frames a second, of every kind, on one PublishStream", DamagedFrames::new),
@@ -15,7 +15,7 @@ enum Neighbour {
     RESETS("resets", "1,000 calls a second that are opened and reset", Resets::new),
     DEAF_PRODUCERS("deaf-producers", "10 producers that send what they may and read no answer", DeafProducers::new),
     DEAF_CONSUMERS("deaf-consumers", "100 consumers with credit for everything that read nothing", DeafConsumers::new),
-    /** Worth its name only where the server wants sign-in. */
+    /** Only meaningful against a server that requires authentication. */
     WRONG_PASSWORDS("wrong-passwords", "100,000 calls a minute, each with another wrong password", WrongPasswords::new);
 
     private final String label;
@@ -28,7 +28,7 @@ enum Neighbour {
         this.connector = connector;
     }
 
-    /** The word for it in options and results. */
+    /** Returns the name used in options and results. */
     String label() {
         return label;
     }
@@ -43,7 +43,7 @@ enum Neighbour {
         return what;
     }
 
-    /** Connects it; the harm is yet to begin. */
+    /** Creates and connects the client. It does not misbehave until {@link BadNeighbour#begin} is called. */
     BadNeighbour connect(Endpoint server) {
         return connector.apply(server);
     }

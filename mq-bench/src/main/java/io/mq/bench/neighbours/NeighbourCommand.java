@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * What runs in the process of a bad neighbour. It says {@code ready} when it has connected, begins when it reads
- * {@code begin}, and ends at the next line, or when whoever started it is gone, with {@code acts 29997}.
+ * The main class of the child process that runs a misbehaving client. It prints {@code ready} once connected and starts
+ * when it reads {@code begin}. At the next line or at end of input, it prints its action count, such as
+ * {@code acts 29997}, and exits.
  */
 @Command(name = "neighbour")
 final class NeighbourCommand implements Callable<Integer> {

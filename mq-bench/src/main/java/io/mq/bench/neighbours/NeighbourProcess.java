@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A bad neighbour in a process of its own, with the lowest priority: on a machine whose processors it shares with the
- * server, what it takes of them would otherwise be charged to the server.
+ * Runs a misbehaving client in a separate process at the lowest CPU priority. Otherwise the client would compete with
+ * the server for CPU, and the resulting latency would be attributed to the server.
  */
 final class NeighbourProcess implements Closeable {
 
     /**
-     * Little, and no time for the optimizing compiler. What deaf consumers have been sent is not on the heap, and is
-     * all that their windows let through.
+     * A small heap and no optimizing JIT, to limit resource use. Direct memory is larger because it buffers the data
+     * that non-reading consumers receive, up to their flow control windows.
      */
     private static final List<String> JVM = List.of(
             "-Xms16m", "-Xmx64m", "-XX:MaxDirectMemorySize=512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -29,9 +29,9 @@ final class NeighbourProcess implements Closeable {
     }
 
     /**
-     * Launches it and waits until it is ready: the start of a virtual machine is not what is to be measured.
+     * Starts the process and waits until it is ready, so that JVM startup does not affect the measurement.
      *
-     * @throws IOException with what it has printed, where it fails
+     * @throws IOException if the process fails; the message includes its error output
      */
     static NeighbourProcess launch(Neighbour neighbour, Endpoint server) throws IOException {
         NeighbourProcess launched = new NeighbourProcess(BenchProcess.launch(
@@ -59,7 +59,7 @@ final class NeighbourProcess implements Closeable {
         process.tell(NeighbourCommand.BEGIN);
     }
 
-    /** Ends the process, and returns how many times the neighbour has misbehaved. */
+    /** Stops the process and returns the number of misbehaving actions. */
     long end() throws IOException {
         process.tell(NeighbourCommand.END);
         long acts = Long.parseLong(await(NeighbourCommand.ACTS));
@@ -67,7 +67,7 @@ final class NeighbourProcess implements Closeable {
         return acts;
     }
 
-    /** Waits for a line that begins with a word; answers the rest. */
+    /** Reads the next line, which must start with the given word, and returns the rest of the line. */
     private String await(String word) throws IOException {
         String line = process.nextLine().orElse("");
         if (!line.startsWith(word)) {

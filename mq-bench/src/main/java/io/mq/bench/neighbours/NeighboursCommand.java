@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The delivery of well-behaved traffic alone and beside each bad neighbour, in turn. */
+/** Measures the delivery latency of normal traffic, first alone and then alongside each kind of misbehaving client. */
 @Command(
         name = "neighbours",
         description = "How long deliveries take while other clients behave badly: one producer and one subscriber at a"
@@ -31,7 +31,7 @@ public final class NeighboursCommand implements Callable<Integer> {
     private static final String TOPIC = "bench-neighbours";
     private static final int BYTES = 100;
 
-    /** The pause between measurements, after which the start or end of a neighbour has no more effect. */
+    /** The pause between measurements, which lets the effects of starting or stopping a misbehaving client subside. */
     private static final Duration SETTLING = Duration.ofSeconds(1);
 
     @Mixin
@@ -115,7 +115,7 @@ public final class NeighboursCommand implements Callable<Integer> {
         return traffic.measure(Duration.ofSeconds(seconds));
     }
 
-    /** Percentiles are those of all rounds together. */
+    /** Merges one round into the results. Percentiles are computed over all rounds combined. */
     private void add(String neighbour, long acts, Latencies latencies) {
         System.err.printf(
                 Locale.ROOT, "  p99 beside %s: %.3f ms%n", neighbour, Latencies.percentile(latencies.delivered(), 99));

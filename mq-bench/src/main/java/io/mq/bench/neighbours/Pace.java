@@ -4,7 +4,7 @@ import io.mq.bench.pace.DueTime;
 import java.io.Closeable;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Does something a fixed number of times a second, on a thread of its own; what is late is made up for. */
+/** Runs an action at a fixed rate on its own thread, and catches up if it falls behind. */
 final class Pace implements Closeable {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;

@@ -6,7 +6,7 @@ import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 
-/** Does one and the same thing so many times a second, on one connection and for a topic of its own. */
+/** A misbehaving client that repeats one action at a fixed rate, using one connection and its own topic. */
 abstract class PacedNeighbour implements BadNeighbour {
 
     private final ManagedChannel channel;
@@ -17,10 +17,12 @@ abstract class PacedNeighbour implements BadNeighbour {
         this(server, topic, perSecond, server);
     }
 
-    /** @param self how it comes to the server once its topic is there */
+    /**
+     * @param self the endpoint and credentials used for misbehaving; {@code server} is used only to create the topic
+     */
     PacedNeighbour(Endpoint server, String topic, int perSecond, Endpoint self) {
         this.channel = self.connect();
-        // A channel connects at its first call unless it is asked to, and the handshake is not what is measured.
+        // Connect now instead of on the first call, so that the handshake is not part of the measurement.
         channel.getState(true);
         this.perSecond = perSecond;
         ManagedChannel allowed = server.connect();
@@ -33,7 +35,7 @@ abstract class PacedNeighbour implements BadNeighbour {
         return MessageQueueServiceGrpc.newStub(channel);
     }
 
-    /** What it does, each time on the same thread. */
+    /** Performs one misbehaving action. Always called on the same thread. */
     abstract void act();
 
     @Override

@@ -7,7 +7,7 @@ import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
 
-/** Opens a call and resets it, again and again; where the server closes the connection, on another one. */
+/** Repeatedly opens a call and resets its stream. Reconnects if the server closes the connection. */
 final class Resets extends PacedNeighbour {
 
     private static final String TOPIC = "bench-resets";

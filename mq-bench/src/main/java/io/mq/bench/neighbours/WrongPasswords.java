@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Guesses a password, and never the same twice. */
+/** Sends calls with a different wrong password each time. */
 final class WrongPasswords extends PacedNeighbour {
 
     private static final String TOPIC = "bench-wrong-passwords";
@@ -20,7 +20,10 @@ final class WrongPasswords extends PacedNeighbour {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Far more than a node lets a connection have open. Further calls would only wait on this process's heap. */
+    /**
+     * The limit on open calls. It is far above the server's limit per connection, so further calls would only queue up
+     * on this process's heap.
+     */
     private static final int OPEN_MAX = 5_000;
 
     private final Semaphore room = new Semaphore(OPEN_MAX);
@@ -52,7 +55,7 @@ final class WrongPasswords extends PacedNeighbour {
                 });
     }
 
-    /** The guesses that it got to make, which shows how much the node has slowed it. */
+    /** Returns the number of login attempts made, which shows how much the server throttled this client. */
     @Override
     public long acts() {
         return guesses.get();

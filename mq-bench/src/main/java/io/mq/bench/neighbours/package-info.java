@@ -1,2 +1,2 @@
-/** Clients that behave badly, and what those beside them notice of it. */
+/** Noisy-neighbour benchmarks, which measure how misbehaving clients affect other clients. */
 package io.mq.bench.neighbours;

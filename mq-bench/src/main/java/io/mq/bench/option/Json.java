@@ -4,12 +4,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Figures for programs, the same in every locale. */
+/** Formats results as JSON, independently of the locale. */
 public final class Json {
 
     private Json() {}
 
-    /** @param figures by name, in their order; numbers, texts without a quote, or figures again */
+    /** @param figures the results in output order; each value is a number, a string without quotes, or a nested map */
     public static String of(Map<?, ?> figures) {
         return figures.entrySet().stream()
                 .map(figure -> "\"%s\": %s".formatted(figure.getKey(), value(figure.getValue())))
@@ -23,7 +23,7 @@ public final class Json {
         return value instanceof Number ? plain(value) : "\"" + value + "\"";
     }
 
-    /** A value by itself, without quotes. */
+    /** Formats a single value without quotes. */
     static String plain(Object value) {
         return value instanceof Double number ? String.format(Locale.ROOT, "%.3f", number) : value.toString();
     }

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** How a result is printed: a table for people, a line for machines. */
+/** The output options. Results are printed as a table, as JSON or as CSV. */
 public final class OutputMixin {
 
-    /** The width of a table's first column, unless a name is longer. */
+    /** The minimum width of the table's name column. */
     private static final int NAME_CHARS = 24;
 
     @Option(names = "--json", description = "Print one line of JSON.")
@@ -23,14 +23,15 @@ public final class OutputMixin {
         return !isJsonWanted && !isCsvWanted;
     }
 
-    /** Takes what is worth telling while a run goes on; machines are told nothing but the result. */
+    /** Returns a consumer for progress lines. It discards them if the output is JSON or CSV. */
     public Consumer<String> progress(PrintStream out) {
         return isForPeople() ? out::println : line -> {};
     }
 
     /**
-     * @param figures by name, in their order; numbers, texts without a quote, or figures again: objects in JSON, names
-     *     with a point elsewhere
+     * Prints the results. Nested maps become objects in JSON, and dotted names in the other formats.
+     *
+     * @param figures the results in output order; each value is a number, a string without quotes, or a nested map
      */
     public void print(Map<String, Object> figures, PrintStream out) {
         if (isJsonWanted) {

@@ -3,7 +3,7 @@ package io.mq.bench.option;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A number of things, of which a run needs some at least. */
+/** A picocli converter for integer options that have a minimum value. */
 public abstract class WholeNumber implements ITypeConverter<Integer> {
 
     private final int min;
@@ -12,28 +12,28 @@ public abstract class WholeNumber implements ITypeConverter<Integer> {
         this.min = min;
     }
 
-    /** What may be left out. */
+    /** Accepts 0 or more. */
     public static final class FromZero extends WholeNumber {
         public FromZero() {
             super(0);
         }
     }
 
-    /** What there has to be. */
+    /** Accepts 1 or more. */
     public static final class FromOne extends WholeNumber {
         public FromOne() {
             super(1);
         }
     }
 
-    /** What is compared with one. */
+    /** Accepts 2 or more, for counts that are compared with a baseline of 1. */
     public static final class FromTwo extends WholeNumber {
         public FromTwo() {
             super(2);
         }
     }
 
-    /** The bytes of a payload that carries a time. */
+    /** Accepts 8 or more, for the size of a payload that must hold a timestamp. */
     public static final class FromEight extends WholeNumber {
         public FromEight() {
             super(Long.BYTES);
@@ -48,7 +48,7 @@ public abstract class WholeNumber implements ITypeConverter<Integer> {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Reported below, like a number that is too small.
+            // Reported below with the same message as a number that is too small.
         }
         throw new TypeConversionException("'%s' is no whole number from %d on".formatted(value, min));
     }

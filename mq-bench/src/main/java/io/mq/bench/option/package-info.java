@@ -1,2 +1,2 @@
-/** What the load runs have in common on the command line: what their options take, and how they print. */
+/** Option converters and output formatting shared by all benchmarks. */
 package io.mq.bench.option;

@@ -2,15 +2,15 @@ package io.mq.bench.pace;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** The moments at which a load at a fixed rate is due. */
+/** Waits for the scheduled send times of a fixed-rate load. */
 public final class DueTime {
 
     private DueTime() {}
 
     /**
-     * Waits until this time. Returns at once where it has passed, so that a load that is late catches up.
+     * Waits until the given time. Returns immediately if it has passed, so that a load that is behind catches up.
      *
-     * @param nanoTime of {@link System#nanoTime}
+     * @param nanoTime a time on the {@link System#nanoTime} clock
      */
     public static void await(long nanoTime) {
         for (long rest = nanoTime - System.nanoTime(); rest > 0; rest = nanoTime - System.nanoTime()) {

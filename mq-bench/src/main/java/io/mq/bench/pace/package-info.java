@@ -1,2 +1,2 @@
-/** Doing something at a fixed rate. */
+/** Timing for fixed-rate loads. */
 package io.mq.bench.pace;

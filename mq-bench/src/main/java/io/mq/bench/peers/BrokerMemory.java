@@ -4,7 +4,7 @@ import io.mq.bench.server.ResidentMemory;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The resident memory of a broker: of all its processes together. */
+/** The combined resident memory of all of a broker's processes. */
 record BrokerMemory(List<ResidentMemory> processes) {
 
     static BrokerMemory of(List<Long> pids) {
@@ -15,7 +15,9 @@ record BrokerMemory(List<ResidentMemory> processes) {
         processes.forEach(ResidentMemory::resetPeak);
     }
 
-    /** The sum of the peaks, which need not have been at the same moment; empty where one of them is not known. */
+    /**
+     * Returns the sum of the per-process peaks, which may have occurred at different times. Empty if any is unknown.
+     */
     OptionalLong peakBytes() {
         long sum = 0;
         for (ResidentMemory process : processes) {

@@ -11,16 +11,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The medians for programs: a line for each workload and broker, with the number of the
- * broker's nodes. Where a workload has several figures, {@code value} is
- * the one that {@code figure} names, and all are there under their names too. mq's lines carry its value divided by
- * that of each peer. The peak of a broker's resident memory is there where the system tells it.
+ * Formats the median results as one JSON line per workload and broker, including the broker's node count.
+ *
+ * <p>If a workload has several statistics, each appears under its own name, and {@code value} repeats the one named by
+ * {@code figure}. The lines for mq also contain the ratio of its value to each other broker's. Peak resident memory is
+ * included if the operating system reports it.
  */
 final class JsonLines {
 
     private JsonLines() {}
 
-    /** @param brokers mq first */
+    /** @param brokers the measured brokers, with mq first */
     static String of(Results results, List<Peer> brokers, Topology topology) {
         return results.workloads().stream()
                 .flatMap(workload -> brokers.stream().map(broker -> line(results, workload, broker, brokers, topology)))

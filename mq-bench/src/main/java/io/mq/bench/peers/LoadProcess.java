@@ -15,9 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The process with a broker's clients. Each broker gets a new one with the same options, because in one process the
- * first broker would be measured with code that is not compiled yet, the last one with code that is compiled for the
- * clients of all, and each with the garbage of the ones before.
+ * A child JVM that runs the clients for one broker. Each broker gets a fresh JVM with the same options. In a shared
+ * JVM, the results would depend on JIT state and garbage left by the previous brokers' clients.
  */
 final class LoadProcess implements Closeable {
 
@@ -49,9 +48,9 @@ final class LoadProcess implements Closeable {
     }
 
     /**
-     * Reads what it reports until it ends.
+     * Reads the child's reports and passes them to the callbacks until the process exits.
      *
-     * @throws IOException with what it has printed, where it fails
+     * @throws IOException if the process fails; the message includes its error output
      */
     void follow(Consumer<Workload> started, BiConsumer<Workload, List<Double>> measured) throws IOException {
         for (Optional<String> line = process.nextLine(); line.isPresent(); line = process.nextLine()) {
@@ -68,7 +67,7 @@ final class LoadProcess implements Closeable {
         process.awaitSuccess();
     }
 
-    /** Kills it where it is still there. */
+    /** Kills the process if it is still running. */
     @Override
     public void close() throws IOException {
         process.close();

@@ -13,8 +13,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * What runs in the process with a broker's clients. It reports a line when a workload starts, {@code started
- * publish-100B}, and one with its figures at the end, {@code measured publish-100B 93150.2}.
+ * The main class of the child JVM that runs the clients for one broker. For each workload it prints a line such as
+ * {@code started publish-100B}, followed by the results, such as {@code measured publish-100B 93150.2}.
  */
 @Command(name = "peer-load")
 final class PeerLoadCommand implements Callable<Integer> {

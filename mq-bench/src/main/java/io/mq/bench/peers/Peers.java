@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The brokers there are. */
+/** The brokers that can be benchmarked. */
 final class Peers {
 
     static final Peer MQ = new MqPeer();
 
-    /** What mq is compared with, as is advised for each, in the order of the columns. */
+    /** The brokers that mq is compared with, using their recommended settings, in result column order. */
     static final List<Peer> OTHERS = new Tuning().peers();
 
     private Peers() {}

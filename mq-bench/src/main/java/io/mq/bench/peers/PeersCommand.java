@@ -12,7 +12,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The same workloads on mq and on its peers, in turn, on this machine. */
+/** Runs the same workloads on mq and on other brokers, one after another on this machine. */
 @Command(
         name = "peers",
         description = {

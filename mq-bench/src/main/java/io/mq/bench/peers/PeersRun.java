@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * All brokers in turn, as often as is asked: what else changes on the machine meanwhile meets all of them. At any time
- * one broker is running, and one process with its clients.
+ * Benchmarks each broker once per run, so that changing load on the machine affects all brokers alike. Only one broker
+ * and one client process run at a time.
  */
 final class PeersRun {
 

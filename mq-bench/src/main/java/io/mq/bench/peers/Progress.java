@@ -4,10 +4,10 @@ import io.mq.bench.peers.workload.Measure;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
 
-/** What is being done, in one line that is overwritten on a terminal, and each figure as it comes. */
+/** Shows the current step on a terminal status line, and prints each result as it arrives. */
 final class Progress {
 
-    /** Set by {@code ./mq}, which can tell whether the error output is a terminal. */
+    /** Whether standard error is a terminal. The {@code ./mq} launcher detects this and sets the property. */
     private static final boolean IS_TERMINAL = Boolean.getBoolean("mq.bench.terminal");
 
     private final boolean isJsonWanted;
@@ -28,7 +28,9 @@ final class Progress {
         }
     }
 
-    /** A figure of one run. With JSON wanted, the output has nothing but the results. */
+    /**
+     * Prints one workload's results from one run. Prints nothing in JSON mode, which outputs only the final results.
+     */
     void measured(String title, Workload workload, List<Double> figures) {
         if (isJsonWanted) {
             return;

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Work on single messages, on mq and on Kafka's share groups. */
+/** Compares mq's queue groups with Kafka's share groups, acknowledging messages individually. */
 @Command(
         name = "queues",
         description = {

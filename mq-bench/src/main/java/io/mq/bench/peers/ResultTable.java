@@ -5,7 +5,10 @@ import io.mq.bench.peers.workload.Measure;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
 
-/** The results for people: a column for each broker, then one for the ratio of mq to each peer; and their memory. */
+/**
+ * Formats the results as a table with one column per broker and one for mq's ratio to each other broker, followed by a
+ * table of memory use.
+ */
 final class ResultTable {
 
     private static final String LABEL = "%-30s";
@@ -14,7 +17,7 @@ final class ResultTable {
 
     private ResultTable() {}
 
-    /** @param brokers mq first */
+    /** @param brokers the measured brokers, with mq first */
     static String of(Results results, List<Peer> brokers) {
         List<String> names = brokers.stream().map(Peer::name).toList();
         StringBuilder table = new StringBuilder("%n".formatted()).append(LABEL.formatted("median"));
@@ -31,7 +34,9 @@ final class ResultTable {
         return table.append(memory(results, names)).toString();
     }
 
-    /** A column for each broker; nothing where the system tells nothing. */
+    /**
+     * Formats the table of peak resident memory. Returns an empty string if the operating system does not report it.
+     */
     private static String memory(Results results, List<String> names) {
         StringBuilder rows = new StringBuilder();
         for (Workload workload : results.workloads()) {

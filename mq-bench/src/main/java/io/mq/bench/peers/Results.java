@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** The figures of all runs. */
+/** Collects the results of all runs by workload and broker. */
 final class Results {
 
     private final Map<Workload, Map<String, List<List<Double>>>> runs = new EnumMap<>(Workload.class);
@@ -23,12 +23,12 @@ final class Results {
                 .add(figures);
     }
 
-    /** @param bytes the most that the broker's processes had resident while this workload ran */
+    /** @param bytes the peak resident memory of the broker's processes during this workload */
     void addRssPeak(Workload workload, String broker, long bytes) {
         rssPeaks.computeIfAbsent(workload, absent -> new HashMap<>()).merge(broker, bytes, Math::max);
     }
 
-    /** The highest of all runs, in bytes; empty where the system does not tell it. */
+    /** Returns the peak resident memory over all runs in bytes, or empty if the operating system does not report it. */
     OptionalLong rssPeak(Workload workload, String broker) {
         Long bytes = rssPeaks.getOrDefault(workload, Map.of()).get(broker);
         return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
@@ -38,14 +38,14 @@ final class Results {
         return runs.keySet();
     }
 
-    /** @param figure the index of one of {@code workload.measure().figures()} */
+    /** @param figure an index into {@code workload.measure().figures()} */
     double median(Workload workload, String broker, int figure) {
         return Median.of(runs.get(workload).get(broker).stream()
                 .map(figures -> figures.get(figure))
                 .toList());
     }
 
-    /** The median of one broker divided by that of another. */
+    /** Returns the median of {@code broker} divided by the median of {@code other}. */
     double ratio(Workload workload, String broker, String other, int figure) {
         return median(workload, broker, figure) / median(workload, other, figure);
     }

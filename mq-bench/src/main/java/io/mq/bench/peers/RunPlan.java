@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What is measured.
+ * The configuration of a broker comparison.
  *
- * @param runs of all brokers in turn, 1 at least
- * @param brokers mq first
- * @param topology of every broker
- * @param tuning of the peers' producers, as arguments of a load's process
- * @param directory where each broker gets a directory of its own
+ * @param runs how many times each broker is measured, at least 1
+ * @param brokers the brokers to measure, with mq first
+ * @param topology the topology used for every broker
+ * @param tuning producer setting overrides for the other brokers, as command-line arguments for the client process
+ * @param directory the parent of the brokers' data directories
  */
 record RunPlan(
         int runs,

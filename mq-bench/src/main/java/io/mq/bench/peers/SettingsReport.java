@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the figures were measured with. */
+/** Prints the machine, load and broker settings used for a comparison. */
 final class SettingsReport {
 
     private static final String LINE = "  %-15s%s%n";

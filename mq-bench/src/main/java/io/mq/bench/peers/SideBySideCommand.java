@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the commands have in common that run workloads on mq and on its peers in turn. */
+/** Base class of the commands that run the same workloads on mq and on other brokers. */
 abstract class SideBySideCommand implements Callable<Integer> {
 
     @Option(names = "--quick", description = "Once, with short measurements: under three minutes in all.")
@@ -62,7 +62,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
 
     abstract List<Workload> workloads(Topology topology);
 
-    /** By name. */
+    /** Returns the names of the brokers to compare mq with. */
     abstract List<String> peers();
 
     @Override
@@ -94,7 +94,8 @@ abstract class SideBySideCommand implements Callable<Integer> {
         } catch (IOException e) {
             progress.clear();
             if (leftovers.isOver()) {
-                // After Ctrl-C the failure is only that the processes were ended. System.exit waits for the clean-up.
+                // After Ctrl-C, the exception only means that the child processes were killed, so do not report it.
+                // System.exit blocks until the cleanup hook has finished.
                 System.exit(1);
             }
             throw e;
@@ -113,7 +114,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         }
     }
 
-    /** Checks this before the run, which may take half an hour. */
+    /** Checks the chart's path up front, because the benchmark may take half an hour. */
     private void requireWritableChart() {
         if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
             throw new ParameterException(

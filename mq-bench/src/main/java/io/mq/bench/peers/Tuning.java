@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Settings of the peers' producers that take the place of what is advised for them, so that anyone can try better ones. */
+/** Options that override the recommended producer settings of the other brokers, so that users can try better ones. */
 final class Tuning {
 
     private static final String KAFKA_PRODUCER = "--kafka-producer";
@@ -31,18 +31,20 @@ final class Tuning {
                     + " Default: 4000.")
     private int natsInFlight = NatsPeer.IN_FLIGHT_MAX;
 
-    /** @throws IllegalArgumentException naming a setting that a peer does not have, or whose value it does not take */
+    /**
+     * @throws IllegalArgumentException if a setting is unknown or has an invalid value; the message names the setting
+     */
     void requireValid() {
         KafkaPeer.requireValid(kafkaProducer);
     }
 
-    /** What mq is compared with, in the order of the columns. */
+    /** Returns the brokers that mq is compared with, with the overrides applied, in result column order. */
     List<Peer> peers() {
         return List.of(
                 KafkaPeer.withDefaults(kafkaProducer), KafkaPeer.withFsync(kafkaProducer), new NatsPeer(natsInFlight));
     }
 
-    /** The same as arguments of another process. */
+    /** Returns these options as command-line arguments for a child process. */
     List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         kafkaProducer.forEach((key, value) -> {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory for one broker in one run. Closing removes it with all there is in it. */
+/** A temporary directory for one run of one broker. Closing it deletes it recursively. */
 record TurnDirectory(Path path) implements Closeable {
 
     static TurnDirectory create(Path parent) throws IOException {

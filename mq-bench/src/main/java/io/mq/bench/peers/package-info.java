@@ -1,5 +1,5 @@
 /**
- * mq beside other brokers. For each run and each broker: an empty directory, a broker as a process of its own, and a
- * process with its clients, one after the other, so that no broker finds what another one has left.
+ * Compares mq with other brokers. Each run of each broker gets an empty directory, new broker processes and a new
+ * client process, so that no run is affected by an earlier one.
  */
 package io.mq.bench.peers;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Another process of this program, which is told and tells in lines. What it writes to its error output is kept and
- * shown where it fails.
+ * A child JVM of the benchmark that exchanges lines of text over standard input and output. Its error output is saved
+ * and included in the exception if the process fails.
  */
 public final class BenchProcess implements Closeable {
 
@@ -32,11 +32,11 @@ public final class BenchProcess implements Closeable {
     }
 
     /**
-     * Launches the program's virtual machine with another main class.
+     * Starts a JVM with the current class path and the given main class.
      *
-     * @param what a name for messages, such as {@code the load on kafka}
-     * @param launcher what starts it, with arguments, such as {@link LowestPriority#launcher}; may be empty
-     * @param jvm options of the virtual machine
+     * @param what a name for error messages, such as {@code the load on kafka}
+     * @param launcher a possibly empty command prefix, such as {@link LowestPriority#launcher}
+     * @param jvm the JVM options
      */
     public static BenchProcess launch(
             String what, List<String> launcher, List<String> jvm, Class<?> main, List<String> arguments)
@@ -60,12 +60,16 @@ public final class BenchProcess implements Closeable {
         }
     }
 
-    /** The next line that it tells; empty once it has told everything. */
+    /** Returns the next line of the process's standard output, or empty at end of output. */
     public Optional<String> nextLine() throws IOException {
         return Optional.ofNullable(out.readLine());
     }
 
-    /** @throws IOException where it is not there any more, with what it has printed */
+    /**
+     * Writes a line to the process's standard input.
+     *
+     * @throws IOException if the process has exited; the message includes its error output
+     */
     public void tell(String line) throws IOException {
         try {
             in.write(line);
@@ -77,9 +81,9 @@ public final class BenchProcess implements Closeable {
     }
 
     /**
-     * Waits for its end.
+     * Waits for the process to exit.
      *
-     * @throws IOException with what it has printed, where it failed
+     * @throws IOException if the process failed; the message includes its error output
      */
     public void awaitSuccess() throws IOException {
         try {
@@ -96,7 +100,7 @@ public final class BenchProcess implements Closeable {
         return new IOException("%s failed; it printed:%n%s".formatted(what, Files.readString(errors)), cause);
     }
 
-    /** Kills it where it is still there. */
+    /** Kills the process if it is still running. */
     @Override
     public void close() throws IOException {
         process.destroyForcibly();

@@ -4,16 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Starts processes with the lowest priority, which run only while nothing else wants the processor. */
+/** Finds a way to start a process at the lowest CPU priority, so that it runs only when a core is otherwise idle. */
 public final class LowestPriority {
 
-    /** The best first: the idle class of Linux is preempted by whoever wakes up, the lowest niceness has a share. */
+    /**
+     * In order of preference. Linux's idle scheduling class is preempted by any other thread, whereas a process at nice
+     * 19 still gets a share of the CPU.
+     */
     private static final List<List<String>> LAUNCHERS =
             List.of(List.of("chrt", "--idle", "0"), List.of("nice", "-n", "19"));
 
     private LowestPriority() {}
 
-    /** The words before a command that give it the lowest priority that this host has; none where it has no such. */
+    /**
+     * Returns the command prefix that gives the lowest priority available on this host, or an empty list if none works.
+     */
     public static List<String> launcher() throws IOException {
         for (List<String> launcher : LAUNCHERS) {
             if (works(launcher)) {

@@ -1,2 +1,2 @@
-/** Loads in processes of their own, so that they share neither compiled code nor garbage nor priority with the run. */
+/** Runs load generators in child processes, so that they have their own JIT state, heap and CPU priority. */
 package io.mq.bench.process;

@@ -17,13 +17,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Consumers of a topic in which nothing arrives: each is a Consume stream of its own with the credit that mq's client
- * gives, and belongs to no group, so that each reads all of the topic. Several share a connection, as they do in an
- * application.
+ * Idle consumers on a topic that receives no messages. Each is a separate Consume stream without a group and with the
+ * Java client's default credit. Several streams share a connection, as they would in an application.
  */
 final class IdleSubscriptions implements Closeable {
 
-    /** Far more than it takes on two busy cores. */
+    /** A generous timeout, far above the time needed to open all subscriptions on two busy cores. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(60);
 
     private static final long CREDIT_BYTES = 8 << 20;
@@ -38,11 +37,11 @@ final class IdleSubscriptions implements Closeable {
     }
 
     /**
-     * Opens subscriptions and waits until the server has given each its partitions.
+     * Opens the subscriptions and waits until each has received its partition assignment.
      *
-     * @param topic of one partition
-     * @param connectionsMax that they share
-     * @throws IOException where one of them is refused
+     * @param topic a topic with one partition
+     * @param connectionsMax the maximum number of connections that the subscriptions share
+     * @throws IOException if a subscription is rejected
      */
     static IdleSubscriptions open(Endpoint server, String topic, int count, int connectionsMax)
             throws IOException, InterruptedException {
@@ -82,7 +81,7 @@ final class IdleSubscriptions implements Closeable {
         }
     }
 
-    /** @throws IOException where one of them has ended, since the measurement is void then */
+    /** @throws IOException if any subscription has ended, which invalidates the measurement */
     void requireOpen() throws IOException {
         if (failure != null) {
             throw new IOException("a subscription ended: " + failure, failure);
@@ -106,7 +105,7 @@ final class IdleSubscriptions implements Closeable {
         @Override
         public void onError(Throwable t) {
             failure = t;
-            // Nobody is to wait for the others.
+            // Release the latch, so that the caller sees the failure without waiting for the other subscriptions.
             while (opening.getCount() > 0) {
                 opening.countDown();
             }

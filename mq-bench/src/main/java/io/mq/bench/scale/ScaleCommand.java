@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The same load on one partition and on many, beside one idle subscription and beside many. */
+/** Measures how publish throughput changes with many partitions and with many idle subscriptions. */
 @Command(
         name = "scale",
         description = {
@@ -102,7 +102,7 @@ public final class ScaleCommand implements Callable<Integer> {
         figures.put("bytes", (long) bytes);
         try (Target target = server.open()) {
             createIdleTopic(target);
-            // First: what a load leaves in a server's memory, it gives back by and by.
+            // Measure memory first. After a load the server frees memory gradually, which would distort the result.
             Map<String, Object> memory = memoryOfSubscriptions(target);
             figures.put("keyless", ofPartitions(target, Spread.KEYLESS, "without keys"));
             figures.put("partitions", ofPartitions(target, Spread.IN_TURN, "in turn"));
@@ -167,7 +167,10 @@ public final class ScaleCommand implements Callable<Integer> {
         }
     }
 
-    /** Beside one subscription, for which the code that serves all of them is loaded. */
+    /**
+     * Measures the server memory per idle subscription. The baseline has one open subscription, so that class loading
+     * is not counted.
+     */
     private Map<String, Object> memoryOfSubscriptions(Target target) throws IOException, InterruptedException {
         Optional<ServerMemory> memory = target.memory();
         if (memory.isEmpty()) {

@@ -1,2 +1,2 @@
-/** Whether many partitions and many idle subscriptions cost anything. */
+/** Measures the overhead of many partitions and of many idle subscriptions. */
 package io.mq.bench.scale;

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Opens TLS connections to a server's gRPC port, one after the other and each with a full handshake. */
+/** Opens sequential TLS connections to a server's gRPC port, each with a full handshake. */
 final class Handshakes {
 
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -22,9 +22,9 @@ final class Handshakes {
         this.server = URI.create("//" + address);
     }
 
-    /** Makes one, and answers the certificate that the server has shown. */
+    /** Performs one handshake and returns the server's certificate. */
     Certificate next() throws IOException {
-        // The socket is closed before it has read the server's ticket, so the next one cannot resume its session.
+        // The socket is closed before it reads the session ticket, so the next connection cannot resume the session.
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(server.getHost(), server.getPort())) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setApplicationProtocols(new String[] {"h2"});

@@ -10,7 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Something that secures a server, and what it is added to when its cost is measured. */
+/** A security feature whose cost is measured, with the server configurations without and with the feature. */
 enum Layer {
     TLS(new Start(false, Map.of()), new Start(true, Map.of(Layer.SIGN_IN_KEY, "off"))),
     SIGN_IN(new Start(true, Map.of(Layer.SIGN_IN_KEY, "off")), new Start(true, Map.of())),
@@ -21,7 +21,7 @@ enum Layer {
     private final Start without;
     private final Start with;
 
-    /** @param isSecured whether the server's directory is one of {@code mq secure} */
+    /** @param isSecured whether the data directory is prepared with {@code mq secure} */
     private record Start(boolean isSecured, Map<String, String> settings) {}
 
     Layer(Start without, Start with) {
@@ -35,7 +35,7 @@ enum Layer {
         return HexFormat.of().formatHex(key);
     }
 
-    /** The word for it in options and results. */
+    /** Returns the name used in options and results. */
     String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

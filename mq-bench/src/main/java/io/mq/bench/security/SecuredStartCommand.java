@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a secured node costs apart from its messages. */
+/** Measures a secured node's startup time, memory, TLS handshake rate and certificate reload time. */
 @Command(
         name = "secured-start",
         description = "Start-up time and memory of a secured node beside an open one, its handshakes per second, and"
@@ -93,7 +93,9 @@ public final class SecuredStartCommand implements Callable<Integer> {
         return server;
     }
 
-    /** The time from the change of the file to the first connection that is shown the new certificate. */
+    /**
+     * Renews the certificate and returns the time from the file change until the server presents the new certificate.
+     */
     private static Duration renew(ServerOptions options, Handshakes handshakes) throws IOException {
         Certificate before = handshakes.next();
         SecuredDirectory.secure(options, "--renew");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What each layer of security costs. */
+/** Measures the throughput and latency cost of TLS, authentication and encryption at rest. */
 @Command(
         name = "security",
         description = {
@@ -125,7 +125,7 @@ public final class SecurityCommand implements Callable<Integer> {
                 Duration.ofSeconds(seconds));
     }
 
-    /** Of each round, the time within which 99 of 100 messages are acknowledged. */
+    /** Measures the p99 acknowledgement latency of both servers in each round, and returns the medians. */
     private Medians acknowledgements(Target with, Target without) throws IOException {
         List<Double> measured = new ArrayList<>();
         List<Double> reference = new ArrayList<>();

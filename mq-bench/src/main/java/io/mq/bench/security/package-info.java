@@ -1,2 +1,2 @@
-/** A secured server beside one that is not. */
+/** Compares a secured server with an unsecured one. */
 package io.mq.bench.security;

@@ -9,19 +9,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Makes the directories of a run, and removes what it has left on disk. */
+/** Creates and deletes the working directories of a benchmark. */
 public final class Directories {
 
     private Directories() {}
 
     /**
-     * A directory to work in, created with its parents where it is missing.
+     * Creates a directory and its parents if necessary, and checks that it is writable.
      *
-     * @return its absolute path: processes that are started have working directories of their own
-     * @throws IOException saying what stands in the way
+     * @return the absolute path, because child processes have different working directories
+     * @throws IOException if the directory cannot be created or is not writable
      */
     public static Path create(Path directory) throws IOException {
-        // Asked first, because createDirectories refuses a link to a directory before Java 20 (JDK-8294193).
+        // Check first, because before Java 20 createDirectories fails on a symlink to a directory (JDK-8294193).
         if (!Files.isDirectory(directory)) {
             try {
                 Files.createDirectories(directory);

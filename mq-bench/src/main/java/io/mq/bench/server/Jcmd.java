@@ -7,17 +7,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The tool of the JDK that tells a virtual machine of this machine what to do. */
+/** Runs the JDK's jcmd tool, which sends diagnostic commands to a local JVM. */
 record Jcmd(Path executable) {
 
-    /** That of the JDK which runs this; a mere runtime environment has none. */
+    /** Finds jcmd in the running JDK. Returns empty on a JRE, which does not include it. */
     static Optional<Jcmd> find() {
         return Optional.of(Path.of(System.getProperty("java.home"), "bin", "jcmd"))
                 .filter(Files::isExecutable)
                 .map(Jcmd::new);
     }
 
-    /** Has the virtual machine collect all garbage, and returns when it has. */
+    /** Runs a full GC in the given JVM and waits for it to finish. */
     void collectGarbage(long pid) throws IOException {
         Process process = new ProcessBuilder(List.of(executable.toString(), Long.toString(pid), "GC.run"))
                 .redirectErrorStream(true)

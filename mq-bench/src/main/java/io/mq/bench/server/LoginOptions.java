@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** How the clients come to a server that is given. */
+/** The TLS and authentication options for connecting to an already running server. */
 public final class LoginOptions {
 
     private static final String CA = "--ca";
@@ -31,7 +31,7 @@ public final class LoginOptions {
     @Option(names = TOKEN_FILE, paramLabel = "FILE", description = "A file with a token, instead of user and password.")
     private Path tokenFile;
 
-    /** @throws IOException where the options do not fit together */
+    /** @throws IOException if the combination of options is invalid */
     public Login login() throws IOException {
         if ((user == null) != (passwordFile == null) || user != null && tokenFile != null) {
             throw new IOException("give either %s and %s, or %s".formatted(USER, PASSWORD_FILE, TOKEN_FILE));
@@ -43,7 +43,7 @@ public final class LoginOptions {
         return new Login(Optional.ofNullable(authorities), Optional.ofNullable(user), Optional.ofNullable(secret));
     }
 
-    /** The options that say the same to another process of this program. */
+    /** Converts login settings back to command-line arguments for a child process. */
     public static List<String> arguments(Login login) {
         List<String> arguments = new ArrayList<>();
         login.authorities().ifPresent(file -> arguments.addAll(List.of(CA, file.toString())));

@@ -10,16 +10,16 @@ import java.util.Arrays;
 import java.util.OptionalDouble;
 
 /**
- * What a server says of itself at one moment.
+ * A snapshot of a server's {@code /metrics} page.
  *
- * @param text in Prometheus's format: lines of {@code name{labels} value}
+ * @param text the page in Prometheus text format, with lines of the form {@code name{labels} value}
  */
 public record MetricsPage(String text) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int OK = 200;
 
-    /** @param httpUrl {@code http://host:port} of the server */
+    /** @param httpUrl the server's base URL, {@code http://host:port} */
     public static MetricsPage read(String httpUrl, Login login) throws IOException {
         URI uri = URI.create(httpUrl + "/metrics");
         try {
@@ -36,9 +36,9 @@ public record MetricsPage(String text) {
     }
 
     /**
-     * All series of this name with this label, together.
+     * Returns the sum of all series with the given name and label, or empty if there are none.
      *
-     * @param label as it is written, {@code area="heap"}; empty for all
+     * @param label a label as it appears on the page, such as {@code area="heap"}, or an empty string for all series
      */
     public OptionalDouble sum(String name, String label) {
         double[] values = text.lines()

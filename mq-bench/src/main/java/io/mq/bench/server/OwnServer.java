@@ -17,10 +17,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** One node as it ships, which a run may kill and start again. Closing leaves nothing of it, and neither does Ctrl-C. */
+/**
+ * A single node with default settings that a benchmark can kill and restart. Its process and data directory are removed
+ * on close and on Ctrl-C.
+ */
 public final class OwnServer implements Closeable {
 
-    /** Many times the interval between two checkpoints. */
+    /** The timeout for the next checkpoint, which is many times the checkpoint interval. */
     private static final Duration CHECKPOINT_PATIENCE = Duration.ofMinutes(2);
 
     private static final long POLL_MILLIS = 500;
@@ -33,7 +36,7 @@ public final class OwnServer implements Closeable {
         this.options = options;
     }
 
-    /** @param jar of another version's server */
+    /** @param jar the server jar of another version, or empty for this version */
     public static OwnServer start(Optional<Path> jar) throws IOException {
         Path directory = Files.createTempDirectory("mq-bench");
         ServerOptions options = ServerOptions.in(directory).asShipped();
@@ -48,7 +51,7 @@ public final class OwnServer implements Closeable {
         process.awaitReady();
     }
 
-    /** kill -9 and a start, on another port; answers the seconds until the server is ready. */
+    /** Kills the server with SIGKILL, restarts it on a new port and returns the seconds until it is ready. */
     public double restart() throws IOException {
         process.kill();
         long start = System.nanoTime();
@@ -68,16 +71,16 @@ public final class OwnServer implements Closeable {
                 .heapBytes();
     }
 
-    /** All series of this name together. */
+    /** Returns the sum of all series of the named metric. */
     public double metric(String name) throws IOException {
         return MetricsPage.read(process.httpUrl(), Login.NONE).sum(name, "").orElse(0);
     }
 
-    /** Waits for the next checkpoint, and answers how many seconds it took. */
+    /** Waits for the next checkpoint and returns its duration in seconds. */
     public double awaitCheckpoint() throws IOException, InterruptedException {
         double before = metric("mq_checkpoint_seconds_sum");
         try (MqClient client = endpoint().client()) {
-            // No checkpoint is taken unless something has changed since the last one.
+            // Create a topic, because the server skips the checkpoint if nothing has changed since the last one.
             client.admin().createTopic("checkpoint-" + UUID.randomUUID(), 1).join();
         }
         long start = System.nanoTime();
@@ -91,7 +94,7 @@ public final class OwnServer implements Closeable {
         throw new IOException("the server has taken no checkpoint within " + CHECKPOINT_PATIENCE);
     }
 
-    /** The size of the files in each directory of the server's data, by its name. */
+    /** Returns the total file size of each subdirectory of the data directory, by name. */
     public Map<String, Long> diskBytes() {
         Map<String, Long> sizes = new TreeMap<>();
         for (File directory : options.dataDirectory().toFile().listFiles(File::isDirectory)) {
@@ -100,7 +103,9 @@ public final class OwnServer implements Closeable {
         return sizes;
     }
 
-    /** Files.walk would fail where the server deletes a file meanwhile. */
+    /**
+     * Sums file sizes recursively. Avoids {@code Files.walk}, which fails if the server deletes a file concurrently.
+     */
     private static long size(File file) {
         File[] inside = file.listFiles();
         return inside == null

@@ -8,14 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The resident memory of a process of this machine, as Linux tells it. Elsewhere, and once the process is gone, nothing
- * is known.
+ * Reads a local process's resident memory from Linux's {@code /proc}. All values are empty on other systems and after
+ * the process has exited.
  *
- * @param directory of the process in {@code /proc}
+ * @param directory the process's directory in {@code /proc}
  */
 public record ResidentMemory(Path directory) {
 
-    /** To be written to {@code clear_refs}: the peak is what is resident now. Linux 4.0 and newer know it. */
+    /** Writing this value to {@code clear_refs} resets the peak to the current resident size (Linux 4.0 and later). */
     private static final String RESET_PEAK = "5";
 
     private static final long KIB = 1024;
@@ -28,17 +28,20 @@ public record ResidentMemory(Path directory) {
         return field("VmRSS");
     }
 
-    /** The most it ever was, or since {@link #resetPeak}; the system may be short of it by a few hundred pages. */
+    /**
+     * Returns the peak since process start or the last {@link #resetPeak}. Linux may underreport it by a few hundred
+     * pages.
+     */
     public OptionalLong peakBytes() {
         return field("VmHWM");
     }
 
-    /** Forgets the peak, where the system lets this process do so. */
+    /** Resets the peak, if the operating system permits it. */
     public void resetPeak() {
         try {
             Files.writeString(directory.resolve("clear_refs"), RESET_PEAK);
         } catch (IOException e) {
-            // The peak is then that of a longer time.
+            // Ignored: the reported peak then covers a longer period.
         }
     }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Where a server is said to be. */
+/** Validates the address given with {@code --server}. */
 final class ServerAddress {
 
     private static final int CONNECT_MILLIS = 5000;
@@ -12,9 +12,10 @@ final class ServerAddress {
     private ServerAddress() {}
 
     /**
-     * Connects once, because a client of gRPC would try for a long time and then tell it at length.
+     * Checks the address with one TCP connection attempt, because a gRPC client would retry for a long time and then
+     * report a verbose error.
      *
-     * @throws IOException where the address is none, or nothing listens there
+     * @throws IOException if the address is malformed or no server is listening
      */
     static void requireListening(String address) throws IOException {
         int colon = address.lastIndexOf(':');

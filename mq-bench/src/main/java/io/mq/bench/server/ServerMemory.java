@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a server that the run has started takes of the machine's memory. */
+/** Measures the memory use of a server that the benchmark started. */
 public final class ServerMemory {
 
     /**
-     * One collection is not enough: buffers outside the heap are freed only after it, and the first requests for
-     * metrics load code.
+     * One GC is not enough, because direct buffers are freed only after a GC and the first metrics requests load
+     * classes.
      */
     private static final int COLLECTIONS = 3;
 
@@ -22,7 +22,7 @@ public final class ServerMemory {
     private final String httpUrl;
     private final Login login;
 
-    /** What is left when all garbage is collected. */
+    /** The heap and resident memory in use after a full GC. */
     public record Footprint(long heapBytes, long rssBytes) {}
 
     private ServerMemory(long pid, String httpUrl, Login login) {
@@ -36,7 +36,10 @@ public final class ServerMemory {
         return new ServerMemory(server.pid(), server.httpUrl(), login);
     }
 
-    /** The peak since its start and the heap in use now, garbage included, by name. What is not known is left out. */
+    /**
+     * Returns the peak resident memory since startup and the current heap use, including garbage. Unavailable values
+     * are omitted.
+     */
     public Map<String, Object> figures() {
         Map<String, Object> figures = new LinkedHashMap<>();
         resident.peakBytes().ifPresent(bytes -> figures.put("rss_peak_bytes", bytes));
@@ -44,7 +47,10 @@ public final class ServerMemory {
         return figures;
     }
 
-    /** Has the server collect its garbage; empty without a JDK or where the system does not tell resident memory. */
+    /**
+     * Runs full GCs in the server and returns its memory use. Returns empty without a JDK, or if the operating system
+     * does not report resident memory.
+     */
     public Optional<Footprint> afterCollection() throws IOException {
         Optional<Jcmd> jcmd = Jcmd.find();
         if (jcmd.isEmpty()) {
@@ -53,7 +59,7 @@ public final class ServerMemory {
         OptionalLong heap = OptionalLong.empty();
         for (int i = 0; i < COLLECTIONS; i++) {
             jcmd.get().collectGarbage(pid);
-            // The heap as the last collection left it, since answering this request makes garbage.
+            // Read the heap use as of the last GC, because serving this request creates new garbage.
             heap = bytes(MetricsPage.read(httpUrl, login), "jvm_memory_pool_collection_used_bytes", "");
         }
         OptionalLong rss = resident.bytes();
@@ -66,7 +72,7 @@ public final class ServerMemory {
         try {
             return bytes(MetricsPage.read(httpUrl, login), "jvm_memory_used_bytes", "area=\"heap\"");
         } catch (IOException e) {
-            // A run that ends without this figure is better than one that fails for it.
+            // Omit this value instead of failing the whole benchmark.
             return OptionalLong.empty();
         }
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which server a run uses: a running one, or one of its own with the default settings. */
+/** The options that select the server to benchmark: either a running server, or a new one with default settings. */
 public final class ServerMixin {
 
     @Option(
@@ -31,13 +31,15 @@ public final class ServerMixin {
     private LoginOptions login;
 
     /**
-     * A server to be measured. Closing stops it where it is the run's own.
+     * The server under test. Closing it stops the server only if the benchmark started it.
      *
-     * @param memory of a server that is the run's own
+     * @param memory the server's memory probe, present only if the benchmark started the server
      */
     public record Target(Endpoint endpoint, Optional<ServerMemory> memory, Closeable owned) implements Closeable {
 
-        /** What the server takes of memory, by name; nothing of a server that is not the run's own. */
+        /**
+         * Returns the server's memory statistics by name, or an empty map if the benchmark did not start the server.
+         */
         public Map<String, Object> memoryFigures() {
             return memory.map(ServerMemory::figures).orElse(Map.of());
         }
@@ -63,7 +65,7 @@ public final class ServerMixin {
         return new Target(new Endpoint(address, given), Optional.empty(), () -> {});
     }
 
-    /** Starts a server of the run's own. */
+    /** Starts a server in a temporary directory, which is deleted when the returned target is closed. */
     public static Target start(boolean isSecured, Map<String, String> settings) throws IOException {
         Path directory = Files.createTempDirectory("mq-bench");
         ServerOptions options = ServerOptions.in(directory).asShipped();

@@ -1,2 +1,2 @@
-/** The mq server that a run measures, the connections to it, and what it leaves on disk. */
+/** Starts, connects to, inspects and cleans up the mq server under test. */
 package io.mq.bench.server;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What messages cost that are not due yet. */
+/** Measures the heap use and restart time of a node with many scheduled messages that are not due yet. */
 @Command(
         name = "delayed",
         description = {
@@ -31,10 +31,10 @@ public final class DelayedCommand extends StateCommand {
 
     private static final Duration SPREAD = Duration.ofDays(1);
 
-    /** Due times come in no order, and in the same one in each run. */
+    /** A fixed seed, so that due times are random but in the same order in every run. */
     private static final long SEED = 1;
 
-    /** Enough calls to share an fsync. */
+    /** Enough concurrent calls for several to share each fsync. */
     private static final int IN_FLIGHT = 32;
 
     @Option(

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** What a queue group's state costs where it has as many gaps as it can. */
+/** Measures the cost of a queue group's state in its worst case, when only every second message is acknowledged. */
 @Command(
         name = "queue-state",
         description = {

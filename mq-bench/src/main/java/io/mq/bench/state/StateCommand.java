@@ -20,16 +20,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures a node when it is empty, when it is filled, and after kill -9. */
+/** Base class of the benchmarks that measure a node when empty, when filled, and after a restart from SIGKILL. */
 abstract class StateCommand implements Callable<Integer> {
 
     static final String TOPIC = "bench-state";
     static final int BYTES = 100;
 
-    /** Longer than any run. */
+    /** A delivery delay longer than any run, so that delayed messages never become due. */
     static final Duration DELAY = Duration.ofHours(1);
 
-    /** Reaching it is a failure. */
+    /** The timeout for filling the node. Reaching it fails the benchmark. */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final int QUICK_DIVISOR = 20;
@@ -58,13 +58,13 @@ abstract class StateCommand implements Callable<Integer> {
         this.messages = messages;
     }
 
-    /** Brings the topic, which has one partition, into the state to be measured. */
+    /** Fills the single-partition topic to produce the state to be measured. */
     abstract void fill(Endpoint server, int count) throws IOException, InterruptedException;
 
     /**
-     * Asks the server, in one call, what it has.
+     * Fetches the message counts from the server in a single call.
      *
-     * @throws IOException where that is not what it was filled with
+     * @throws IOException if the counts do not match the messages that were published
      */
     abstract Map<String, Object> count(io.mq.client.Admin admin, int count) throws IOException;
 
@@ -86,7 +86,7 @@ abstract class StateCommand implements Callable<Integer> {
 
     private static Map<String, Object> empty(OwnServer server) throws IOException {
         Map<String, Object> figures = new LinkedHashMap<>();
-        // A first start does more than a restart, and would make the later one look good.
+        // Use a restart as the baseline. A first start does extra work and would make the later restart look fast.
         figures.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();
@@ -113,7 +113,7 @@ abstract class StateCommand implements Callable<Integer> {
         Map<String, Object> figures = new TreeMap<>();
         List<Double> millis = new ArrayList<>();
         try (MqClient client = server.endpoint().client()) {
-            // Connecting is no part of counting.
+            // Connect first, so that connection setup is not timed.
             client.admin().listGroups("", "").join();
             for (int i = 0; i < COUNTS; i++) {
                 long start = System.nanoTime();

@@ -1,2 +1,2 @@
-/** What a node with much waiting in it takes of heap, disk and time to start. */
+/** Measures the heap use, disk use and restart time of a node that holds many pending messages. */
 package io.mq.bench.state;

@@ -10,24 +10,24 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** A batch of one message. */
+/** Builds protobuf record batches from a single payload. */
 public final class SingleMessage {
 
     private SingleMessage() {}
 
-    /** Without a producer's number, so that it may be sent again and again. */
+    /** Creates a batch with one message. It has no producer ID, so it can be resent without being deduplicated. */
     public static RecordBatch batch(ByteString payload) {
         return repeated(payload, 1);
     }
 
-    /** The same with the message so many times. */
+    /** Creates a batch that contains the same message {@code times} times. */
     public static RecordBatch repeated(ByteString payload, int times) {
         Record message = new Record(Optional.empty(), payload.asReadOnlyByteBuffer(), List.of());
         CodedInputStream in = CodedInputStream.newInstance(
                 io.mq.batch.RecordBatch.of(Collections.nCopies(times, message)).bytes());
         RecordBatch.Builder batch = RecordBatch.newBuilder();
         try {
-            // A batch is encoded as a field of another message: its tag comes first.
+            // The batch is encoded as a field of an enclosing protobuf message, so skip its tag first.
             int unused = in.readTag();
             in.readMessage(batch, ExtensionRegistryLite.getEmptyRegistry());
         } catch (IOException e) {

@@ -1,2 +1,2 @@
-/** Messages of the wire as a client without mq's own code has them. */
+/** Builds protobuf messages for benchmarks that call the gRPC API directly instead of using mq's client. */
 package io.mq.bench.wire;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what a broker has acknowledged, and keeps the first failure. */
+/** Counts acknowledged messages and remembers the first failure. */
 public final class Acknowledgements {
 
     private static final long POLL_MILLIS = 1;
@@ -20,7 +20,7 @@ public final class Acknowledgements {
         acknowledged.add(messages);
     }
 
-    /** @param cause null where the message was acknowledged */
+    /** @param cause the failure, or null if the message was acknowledged */
     public void answered(Throwable cause) {
         if (cause == null) {
             acknowledged();
@@ -39,14 +39,14 @@ public final class Acknowledgements {
         return acknowledged.sum();
     }
 
-    /** @throws IOException where a message was refused */
+    /** @throws IOException if any message has failed */
     public void check() throws IOException {
         if (failure != null) {
             throw new IOException("a message was not acknowledged: " + failure, failure);
         }
     }
 
-    /** Waits until this many are acknowledged. */
+    /** Waits until the given number of messages has been acknowledged. */
     public void await(long messages, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (count() < messages) {

@@ -3,21 +3,21 @@ package io.mq.bench.peers.broker;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** An application's side of a broker. Every topic has one partition, and a copy on each node. */
+/** A broker-independent client interface. Every topic has one partition, with a replica on each node. */
 public interface BrokerClient extends Closeable {
 
-    /** Creates a topic that is not there yet. */
+    /** Creates a topic, which must not exist yet. */
     void createTopic(String topic) throws IOException;
 
     /**
-     * A producer with a connection of its own.
+     * Creates a producer with its own connection.
      *
-     * @param acknowledgements hears of each message that the broker has acknowledged, and of each that it refused
+     * @param acknowledgements is notified of each acknowledged or failed message
      */
     Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) throws IOException;
 
     /**
-     * Reads a topic from its oldest message on a connection of its own, commits nothing, and stays until it is closed.
+     * Starts a consumer with its own connection. It reads from the oldest message until closed and commits no offsets.
      */
     Closeable consume(String topic, Deliveries deliveries) throws IOException;
 }

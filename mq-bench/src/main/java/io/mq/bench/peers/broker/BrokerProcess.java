@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A program of a broker. What it prints is kept in a file in its directory. */
+/** A process of a broker or of one of its tools. Its output is written to a file in its working directory. */
 public final class BrokerProcess implements Closeable {
 
-    /** Far more than any of them needs on two busy cores. */
+    /** A generous timeout, far above any broker's startup time on two busy cores. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
     private static final long POLL_MILLIS = 20;
@@ -28,7 +28,7 @@ public final class BrokerProcess implements Closeable {
         this.output = output;
     }
 
-    /** Launches a program without waiting for it. */
+    /** Starts a process without waiting for it to be ready. */
     public static BrokerProcess launch(Path directory, List<String> command) throws IOException {
         Path output = directory.resolve("output.log");
         Process process = new ProcessBuilder(command)
@@ -43,7 +43,7 @@ public final class BrokerProcess implements Closeable {
         return process.pid();
     }
 
-    /** Waits until the program accepts connections. */
+    /** Waits until the process accepts connections on the port. */
     public void awaitPort(int port) throws IOException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!accepts(port)) {
@@ -55,7 +55,7 @@ public final class BrokerProcess implements Closeable {
         }
     }
 
-    /** Waits until the program has done what it was launched for. */
+    /** Waits for the process to exit, and throws unless it succeeds within the timeout. */
     public void awaitSuccess() throws IOException {
         try {
             if (process.waitFor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) && process.exitValue() == 0) {
@@ -85,7 +85,9 @@ public final class BrokerProcess implements Closeable {
         }
     }
 
-    /** Kills the program where it is still there, and waits for its end: nothing writes to its directory then. */
+    /**
+     * Kills the process if it is still running, and waits for it to exit so that its directory can be deleted safely.
+     */
     @Override
     public void close() {
         process.destroyForcibly();

@@ -2,10 +2,10 @@ package io.mq.bench.peers.broker;
 
 import java.nio.ByteBuffer;
 
-/** Hears of what a consumer receives, on one thread, in order. */
+/** Receives a consumer's messages in order, on a single thread. */
 public interface Deliveries {
 
-    /** For loads that count something else. */
+    /** Ignores all messages, for workloads that measure something other than deliveries. */
     Deliveries IGNORED = new Deliveries() {
         @Override
         public void delivered(long head) {}
@@ -14,14 +14,14 @@ public interface Deliveries {
         public void failed(Throwable cause) {}
     };
 
-    /** @param head the first 8 bytes of the payload, big endian */
+    /** @param head the first 8 bytes of the payload as a big-endian long */
     void delivered(long head);
 
-    /** @param payload 8 bytes at least */
+    /** @param payload the payload, which has at least 8 bytes */
     default void delivered(byte[] payload) {
         delivered(ByteBuffer.wrap(payload).getLong(0));
     }
 
-    /** The consumer has ended by itself. */
+    /** Called when the consumer stops because of an error. */
     void failed(Throwable cause);
 }

@@ -6,21 +6,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What a run must not leave behind: processes, and directories with gigabytes in them. They go in the reverse order of
- * their coming, at the end of a turn or, through a shutdown hook, when the run is interrupted.
+ * Tracks the processes and large data directories that a benchmark must clean up. They are closed in reverse order of
+ * creation, after each broker's run or by a shutdown hook if the benchmark is interrupted.
  */
 public final class Leftovers implements Closeable {
 
     private final Deque<Closeable> open = new ArrayDeque<>();
     private boolean isOver;
 
-    /** Makes something that has to be closed. */
+    /** Creates a resource that must be closed. */
     @FunctionalInterface
     public interface Maker<T extends Closeable> {
         T make() throws IOException;
     }
 
-    /** What will be closed when the virtual machine ends, also by Ctrl-C. */
+    /** Creates an instance that closes its resources when the JVM exits, including after Ctrl-C. */
     public static Leftovers untilExit() {
         Leftovers leftovers = new Leftovers();
         Runtime.getRuntime().addShutdownHook(new Thread(leftovers::closeQuietly, "leftovers"));
@@ -28,10 +28,10 @@ public final class Leftovers implements Closeable {
     }
 
     /**
-     * Makes something and keeps it until {@link #release}. Nothing can come between the two: an interrupted run would
-     * otherwise miss a process that starts at that moment.
+     * Creates a resource and tracks it until {@link #release}. Both steps happen under the lock, so that the shutdown
+     * hook cannot miss a process that is just starting.
      *
-     * @throws IOException where the run is over
+     * @throws IOException if this object has already been closed
      */
     public synchronized <T extends Closeable> T own(Maker<T> maker) throws IOException {
         if (isOver) {
@@ -42,7 +42,7 @@ public final class Leftovers implements Closeable {
         return made;
     }
 
-    /** Closes all there is. More may come. */
+    /** Closes all tracked resources. New resources can be added afterwards. */
     public synchronized void release() throws IOException {
         IOException failure = null;
         while (!open.isEmpty()) {
@@ -61,7 +61,7 @@ public final class Leftovers implements Closeable {
         return isOver;
     }
 
-    /** Closes all there is, for good. */
+    /** Closes all tracked resources and rejects new ones. */
     @Override
     public synchronized void close() throws IOException {
         isOver = true;

@@ -6,44 +6,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A kind of broker that can be measured: mq itself and what it is compared with. */
+/** A broker product that can be benchmarked: mq itself, or a broker that mq is compared with. */
 public interface Peer {
 
-    /** The word for it in options and results. */
+    /** Returns the name used in options and results. */
     String name();
 
-    /** Of the broker and of its client, where they differ. */
+    /** Returns the broker version, and also the client version if it differs. */
     String version() throws IOException;
 
-    /** What an acknowledged message survives, in a few words. */
+    /** Returns a short description of how durable an acknowledged message is. */
     String durability(Topology topology);
 
-    /** What differs from the defaults of the broker and of its clients, by what it applies to, in the order to print. */
+    /** Returns the non-default broker and client settings, keyed by component or workload, in display order. */
     Map<String, String> settings(Topology topology);
 
-    /** The same for work on single messages; empty unless {@link #connect} gives a {@link QueueClient}. */
+    /**
+     * Returns the non-default settings for queue workloads. Empty unless {@link #connect} returns a
+     * {@link QueueClient}.
+     */
     default Map<String, String> queueSettings() {
         return Map.of();
     }
 
-    /** Why it cannot run on this machine, and what would help; empty where it can. */
+    /** Returns why the broker cannot run on this machine and how to fix that, or empty if it can run. */
     default Optional<String> absence() {
         return Optional.empty();
     }
 
     /**
-     * Starts a broker and waits until all of its nodes take calls.
+     * Starts the broker and waits until all its nodes accept requests.
      *
-     * @param directory where it keeps everything; it exists and is empty
-     * @param leftovers takes each process before anything is waited for
-     * @throws IOException with what the broker has printed, where it ends instead
+     * @param directory an existing empty directory for the broker's files
+     * @param leftovers the cleanup registry, to which each process must be added before waiting for it
+     * @throws IOException if the broker exits during startup; the message includes its output
      */
     RunningBroker start(Path directory, Topology topology, Leftovers leftovers) throws IOException;
 
     /**
-     * Connects to a broker that was started, from this process or from another one.
+     * Connects to a running broker, which may have been started by another process.
      *
-     * @param addresses of all its nodes
+     * @param addresses the addresses of all its nodes
      */
     BrokerClient connect(List<String> addresses) throws IOException;
 }

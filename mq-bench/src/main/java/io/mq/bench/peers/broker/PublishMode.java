@@ -1,17 +1,20 @@
 package io.mq.bench.peers.broker;
 
-/** How a producer sends. */
+/** The batching strategy of a producer. */
 public enum PublishMode {
-    /** For throughput: batches as the broker's documentation recommends them. */
+    /** Optimized for throughput, with the batch settings that the broker's documentation recommends. */
     BATCHED,
 
-    /** For workers: where a broker hands them whole batches, those hold about {@link QueueClient#PREFETCH} messages of 100 B. */
+    /**
+     * For queue workloads. If the broker delivers only whole batches to workers, each batch holds about
+     * {@link QueueClient#PREFETCH} messages of 100 B.
+     */
     JOBS,
-    /** Each message by itself, {@link #SINGLES_IN_FLIGHT} unacknowledged at the most. */
+    /** Sends each message separately, with at most {@link #SINGLES_IN_FLIGHT} unacknowledged. */
     SINGLE,
-    /** For latency: no message waits for others. */
+    /** Optimized for latency: messages are sent without waiting for a batch to fill. */
     PROMPT;
 
-    /** As many as {@code mq bench unary} keeps. */
+    /** The in-flight limit of {@link #SINGLE}, which equals the default of {@code mq bench unary}. */
     public static final int SINGLES_IN_FLIGHT = 1024;
 }

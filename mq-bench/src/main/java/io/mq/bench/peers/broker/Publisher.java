@@ -2,18 +2,14 @@ package io.mq.bench.peers.broker;
 
 import java.io.Closeable;
 
-/**
- * Sends messages to one topic.
- *
- * <p><b>Threads</b>: one at a time.
- */
+/** Sends messages to one topic. Not thread-safe. */
 public interface Publisher extends Closeable {
 
     /**
-     * Sends a message, or leaves it in a batch that is sent by itself. Waits while more is unacknowledged than the
-     * client is meant to keep.
+     * Sends a message asynchronously, possibly as part of a batch. Blocks while the limit on unacknowledged messages is
+     * reached.
      *
-     * @param payload not to be changed until it is acknowledged
+     * @param payload the payload, which must not be modified until the message is acknowledged
      */
     void publish(byte[] payload) throws InterruptedException;
 }

@@ -3,19 +3,19 @@ package io.mq.bench.peers.broker;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** The client of a broker whose consumers can share a partition and acknowledge single messages. */
+/** A client for a broker whose consumers can share a partition and acknowledge messages individually. */
 public interface QueueClient extends BrokerClient {
 
-    /** How many messages a worker takes ahead: the default of Kafka's {@code max.poll.records}. */
+    /** The number of messages that a worker prefetches. It equals Kafka's default {@code max.poll.records}. */
     int PREFETCH = 500;
 
     /**
-     * Starts a new group at the topic's oldest message. Each worker has a connection and a thread of its own, acknowledges
-     * each message by itself, and does not wait for the broker's answer.
+     * Starts workers in a new group at the topic's oldest message. Each worker has its own connection and thread, and
+     * acknowledges every message individually without waiting for the broker's response.
      *
-     * @param deliveries is called by all workers
-     * @param confirmed hears of each ack that the broker has confirmed, and of all that fails
-     * @return ends the workers
+     * @param deliveries is called concurrently by all workers
+     * @param confirmed is notified of each ack that the broker confirms, and of every failure
+     * @return a handle that stops the workers when closed
      */
     Closeable work(String topic, String group, int workers, Deliveries deliveries, Acknowledgements confirmed)
             throws IOException;

@@ -3,9 +3,9 @@ package io.mq.bench.peers.broker;
 import java.util.List;
 
 /**
- * A broker that was started.
+ * The addresses and process IDs of a started broker.
  *
- * @param addresses {@code host:port} for clients, one of each node
- * @param pids of the processes that it is, one for each node
+ * @param addresses the client address ({@code host:port}) of each node
+ * @param pids the process ID of each node
  */
 public record RunningBroker(List<String> addresses, List<Long> pids) {}

@@ -1,6 +1,6 @@
 package io.mq.bench.peers.broker;
 
-/** How many nodes a broker has in a run, all on this machine. Each message has a copy on each of them. */
+/** The number of broker nodes in a benchmark. All nodes run on this machine, and each stores every message. */
 public enum Topology {
     ALONE(1),
     CLUSTER(3);

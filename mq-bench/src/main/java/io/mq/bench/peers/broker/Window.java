@@ -2,7 +2,7 @@ package io.mq.bench.peers.broker;
 
 import java.util.concurrent.Semaphore;
 
-/** Bounds how many messages are unacknowledged, for clients that do not do it themselves. */
+/** Limits the number of unacknowledged messages, for clients that have no such limit of their own. */
 public final class Window {
 
     private final Semaphore free;
@@ -13,12 +13,12 @@ public final class Window {
         this.acknowledgements = acknowledgements;
     }
 
-    /** Waits for room for one more. */
+    /** Blocks until another message may be sent. */
     public void enter() throws InterruptedException {
         free.acquire();
     }
 
-    /** @param failure null where the message was acknowledged */
+    /** @param failure the failure, or null if the message was acknowledged */
     public void leave(Throwable failure) {
         acknowledgements.answered(failure);
         free.release();

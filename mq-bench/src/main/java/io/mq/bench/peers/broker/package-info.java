@@ -1,2 +1,2 @@
-/** What a measured broker has to offer, whichever it is, and what all of them use to offer it. */
+/** The interfaces that each benchmarked broker implements, and helpers shared by the implementations. */
 package io.mq.bench.peers.broker;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws panels of horizontal bars as SVG, two beside each other. The picture has a background of its own, which follows
- * the reader's preference, so that it can be read on light and dark pages; no script, and no font from elsewhere.
+ * Draws panels of horizontal bars as SVG, two panels per row. The image has its own background, which follows the
+ * viewer's light or dark color scheme. It uses no scripts or external fonts.
  *
  * <p>All lengths are in pixels.
  */
@@ -21,18 +21,18 @@ final class BarChart {
     private static final int ROW_HEIGHT = 26;
     private static final int LABEL_WIDTH = 92;
 
-    /** Room for the number behind the longest bar. */
+    /** The space reserved for the number to the right of the longest bar. */
     private static final int VALUE_WIDTH = 88;
 
     private static final int BAR_WIDTH_MAX = PANEL_WIDTH - LABEL_WIDTH - VALUE_WIDTH;
 
-    /** What a bar is wide that would otherwise not be seen. */
+    /** The minimum bar width, which keeps very small values visible. */
     private static final double BAR_WIDTH_MIN = 1;
 
     private static final int LINE_HEIGHT = 18;
     private static final int TEXT_GAP = 8;
 
-    /** From the middle of a line of text to its base line. */
+    /** The distance from the vertical center of a line of text to its baseline. */
     private static final int HALF_TEXT = 4;
 
     private static final int WIDTH = 2 * MARGIN + COLUMNS * PANEL_WIDTH + (COLUMNS - 1) * PANEL_GAP;
@@ -60,9 +60,9 @@ final class BarChart {
     private BarChart() {}
 
     /**
-     * @param title for readers who do not see the picture
-     * @param panels one at least
-     * @param footnotes a line each, below the panels
+     * @param title the accessible title, for screen readers
+     * @param panels at least one panel
+     * @param footnotes the lines of text below the panels
      */
     static String draw(String title, List<Panel> panels, List<String> footnotes) {
         return new BarChart().chart(title, panels, footnotes);
@@ -93,7 +93,7 @@ final class BarChart {
         return (panels.size() + COLUMNS - 1) / COLUMNS;
     }
 
-    /** The same for all, so that they stand in rows. */
+    /** Returns the height of the tallest panel. All panels use this height, so that the rows line up. */
     private static int panelHeight(List<Panel> panels) {
         int bars = panels.stream().mapToInt(panel -> panel.bars().size()).max().orElseThrow();
         return HEAD_HEIGHT + bars * ROW_HEIGHT + MARGIN;
@@ -109,7 +109,7 @@ final class BarChart {
 
     private void bar(Bar bar, double max, int x, int y) {
         String side = bar.isOwn() ? "own" : "other";
-        // The colour of the other bars is too faint for text.
+        // Color only mq's label, because the gray of the other bars is too faint for text.
         String textSide = bar.isOwn() ? " own" : "";
         double width = Math.max(BAR_WIDTH_MIN, bar.value() / max * BAR_WIDTH_MAX);
         int left = x + LABEL_WIDTH;
@@ -121,13 +121,13 @@ final class BarChart {
         text(textSide.strip(), left + width + TEXT_GAP, textY, number(bar.value()));
     }
 
-    /** @param classes of the style, empty for none */
+    /** @param classes the CSS classes, or an empty string for none */
     private void text(String classes, double x, int y, String content) {
         String style = classes.isEmpty() ? "" : " class=\"%s\"".formatted(classes);
         add("<text%s x=\"%.1f\" y=\"%d\">%s</text>%n", style, x, y, escaped(content));
     }
 
-    /** Three digits at least. */
+    /** Formats a value with at least three digits. */
     private static String number(double value) {
         return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Draws results that were stored. */
+/** Draws an SVG chart from saved benchmark results. */
 @Command(
         name = "chart",
         description = {

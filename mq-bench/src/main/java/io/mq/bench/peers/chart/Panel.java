@@ -3,16 +3,16 @@ package io.mq.bench.peers.chart;
 import java.util.List;
 
 /**
- * One group of bars, which share a scale.
+ * A group of bars that share one scale.
  *
- * @param note the unit, and which way is better
- * @param bars one at least
+ * @param note the subtitle, which gives the unit and whether higher or lower is better
+ * @param bars at least one bar
  */
 record Panel(String title, String note, List<Bar> bars) {
 
     /**
-     * @param value above zero
-     * @param isOwn whether it is the one that the others are there to be compared with
+     * @param value a positive value
+     * @param isOwn whether this is mq's bar, which is highlighted
      */
     record Bar(String label, double value, boolean isOwn) {}
 

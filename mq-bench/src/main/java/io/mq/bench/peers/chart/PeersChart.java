@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The results of {@code mq bench peers}: a panel for each workload, a bar for each broker. */
+/** Charts the results of {@code mq bench peers}, with one panel per workload and one bar per broker. */
 public final class PeersChart {
 
-    /** The broker that all others are there to be compared with. */
+    /** The name of the broker whose bars are highlighted. */
     private static final String OWN = "mq";
 
     private PeersChart() {}
 
     /**
-     * @param jsonLines as {@code mq bench peers --json} prints them
+     * @param jsonLines the output of {@code mq bench peers --json}
      * @return an SVG document
-     * @throws IOException saying which line is no result
+     * @throws IOException if a line is not a valid result; the message identifies the line
      */
     public static String of(List<String> jsonLines) throws IOException {
         List<ResultLine> results = ResultLine.parse(jsonLines);

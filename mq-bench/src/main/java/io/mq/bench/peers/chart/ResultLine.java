@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of the lines that {@code mq bench peers --json} prints, as far as a chart needs it.
+ * The fields that a chart needs from one output line of {@code mq bench peers --json}.
  *
- * @param nodes of the broker; older lines, which do not tell, are of one
- * @param value above zero
- * @param figure which of several the value is, such as p99
+ * @param nodes the broker's node count, or 1 if the line omits it
+ * @param value a positive value
+ * @param figure the name of the statistic in {@code value}, such as p99, if the workload has several
  */
 record ResultLine(
         Workload workload,
@@ -28,9 +28,9 @@ record ResultLine(
         Optional<String> figure) {
 
     /**
-     * Reads all lines; empty ones are passed over.
+     * Parses all lines, skipping blank ones.
      *
-     * @throws IOException naming the line that is none of a result, or where there is none at all
+     * @throws IOException if a line is not a valid result, or if there are no results
      */
     static List<ResultLine> parse(List<String> lines) throws IOException {
         List<ResultLine> results = new ArrayList<>();
@@ -63,7 +63,7 @@ record ResultLine(
                 return json.getAsJsonObject();
             }
         } catch (JsonSyntaxException e) {
-            // Reported below, like JSON that is no object.
+            // Reported below with the same message as JSON that is not an object.
         }
         throw new JsonParseException("it is no JSON object");
     }
@@ -100,7 +100,7 @@ record ResultLine(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Reported below, like a number for which there is no bar.
+            // Reported below with the same message as a number that is out of range.
         }
         throw new JsonParseException("'value' is %s and should be a number above 0".formatted(json.get("value")));
     }

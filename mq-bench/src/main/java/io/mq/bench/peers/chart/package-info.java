@@ -1,2 +1,2 @@
-/** The results as a picture. */
+/** Renders benchmark results as SVG charts. */
 package io.mq.bench.peers.chart;

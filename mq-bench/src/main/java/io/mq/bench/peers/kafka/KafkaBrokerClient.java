@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** An application with Kafka's Java clients. */
+/** Implements the benchmark's client interface with Kafka's Java clients. */
 final class KafkaBrokerClient implements QueueClient {
 
     private static final int PARTITIONS = 1;
@@ -27,7 +27,7 @@ final class KafkaBrokerClient implements QueueClient {
     private final List<String> addresses;
     private final Map<String, String> tuned;
 
-    /** @param tuned settings of the producer in place of what is advised */
+    /** @param tuned producer settings that override the recommended ones */
     KafkaBrokerClient(List<String> addresses, Map<String, String> tuned) {
         this.addresses = addresses;
         this.tuned = tuned;

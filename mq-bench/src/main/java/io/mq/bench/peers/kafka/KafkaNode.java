@@ -13,15 +13,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A process of Kafka that is broker and controller, from a directory of jars that only such processes load.
+ * A Kafka process that acts as both broker and controller. Its jars are in a separate directory and are loaded only by
+ * these processes.
  *
- * @param id from 1 on
- * @param directory where it keeps everything
- * @param port for clients and other brokers
+ * @param id the node ID, starting at 1
+ * @param directory the directory for the node's configuration and data
+ * @param port the port for clients and other brokers
  */
 record KafkaNode(int id, Path directory, int port, int controllerPort) {
 
-    /** What {@code kafka-server-start.sh} gives it. */
+    /** The JVM options that {@code kafka-server-start.sh} uses. */
     static final List<String> JVM = List.of(
             "-Xms1g",
             "-Xmx1g",
@@ -32,7 +33,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
 
     private static final String LIBRARIES_PROPERTY = "mq.bench.kafka-lib";
 
-    /** Any 16 bytes in Base64. */
+    /** An arbitrary cluster ID. Kafka requires 16 bytes in base64. */
     private static final String CLUSTER_ID = "bXEtYmVuY2gtcGVlcnMtMQ";
 
     static Path libraries() {
@@ -40,7 +41,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
                 .toAbsolutePath();
     }
 
-    /** One on free ports, with a directory of its own below that of all. */
+    /** Defines a node that uses free ports and its own subdirectory of {@code parent}. */
     static KafkaNode choose(int id, Path parent) {
         return new KafkaNode(id, parent.resolve("n" + id), Ports.free(), Ports.free());
     }
@@ -49,7 +50,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
         return "127.0.0.1:" + port;
     }
 
-    /** How controllers are told of it. */
+    /** Returns this node's entry for {@code controller.quorum.voters}. */
     String voter() {
         return "%d@127.0.0.1:%d".formatted(id, controllerPort);
     }
@@ -59,9 +60,9 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
     }
 
     /**
-     * Writes its configuration and has its storage prepared, without waiting for that.
+     * Writes the node's configuration and starts Kafka's storage format tool, without waiting for it to finish.
      *
-     * @param settings that all nodes have in common
+     * @param settings the settings shared by all nodes
      */
     BrokerProcess format(List<KafkaNode> all, Map<String, String> settings, Leftovers leftovers) throws IOException {
         Files.createDirectories(directory);
@@ -69,7 +70,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
         return launch(leftovers, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file().toString());
     }
 
-    /** Launches it without waiting for it. */
+    /** Starts the node without waiting for it to be ready. */
     BrokerProcess launch(Leftovers leftovers) throws IOException {
         return launch(leftovers, "kafka.Kafka", file().toString());
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.AppInfoParser;
 
-/** Kafka as it comes, which leaves the disk to the operating system, or with a force of each batch. */
+/** Kafka, either with its default of leaving flushes to the operating system or with an fsync after each append. */
 public final class KafkaPeer implements Peer {
 
     private final String name;
@@ -31,20 +31,20 @@ public final class KafkaPeer implements Peer {
     }
 
     /**
-     * As it comes.
+     * Returns Kafka with its default flush policy.
      *
-     * @param tuned settings of the producer in place of what is advised, which {@link #requireValid} has seen
+     * @param tuned producer settings that override the recommended ones, already checked by {@link #requireValid}
      */
     public static KafkaPeer withDefaults(Map<String, String> tuned) {
         return new KafkaPeer("kafka", false, tuned);
     }
 
-    /** With an fsync of what each request appends; else the same. */
+    /** Returns Kafka configured to fsync after each append, and otherwise identical to {@link #withDefaults}. */
     public static KafkaPeer withFsync(Map<String, String> tuned) {
         return new KafkaPeer("kafka-fsync", true, tuned);
     }
 
-    /** @throws IllegalArgumentException naming a setting that Kafka's producer would not take */
+    /** @throws IllegalArgumentException if Kafka's producer would reject a setting; the message names the setting */
     public static void requireValid(Map<String, String> tuned) {
         KafkaSettings.requireValid(tuned);
     }

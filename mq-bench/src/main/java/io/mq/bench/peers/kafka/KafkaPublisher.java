@@ -10,7 +10,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Kafka's producer, which bounds by its own memory what is unacknowledged. */
+/** Publishes with Kafka's producer, whose buffer size limits the amount of unacknowledged data. */
 final class KafkaPublisher implements Publisher {
 
     private final KafkaProducer<byte[], byte[]> producer;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Kafka's consumer on a thread of its own, which is how it is used. */
+/** Runs a Kafka consumer's poll loop on its own thread. */
 final class KafkaReader implements Closeable {
 
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -45,7 +45,7 @@ final class KafkaReader implements Closeable {
                 }
             }
         } catch (WakeupException e) {
-            // The only way out, by close().
+            // Expected: close() ends the poll loop by calling wakeup().
         } catch (KafkaException e) {
             deliveries.failed(e);
         }

@@ -15,30 +15,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Starts Kafka's nodes. */
+/** Starts a single Kafka node or a Kafka cluster. */
 final class KafkaServer {
 
-    /** Far more than they need on two busy cores. */
+    /** A generous timeout, far above the time that the nodes need to form a cluster on two busy cores. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
 
     private static final long POLL_MILLIS = 50;
 
     private KafkaServer() {}
 
-    /** What its nodes have in common that is not Kafka's default. */
+    /** Returns the non-default settings shared by all nodes. */
     static Map<String, String> settings(Topology topology, boolean isForced) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("offsets.topic.replication.factor", Integer.toString(topology.nodes()));
         if (topology.isCluster()) {
-            // As is advised for three copies: https://kafka.apache.org/documentation/#topicconfigs_min.insync.replicas
+            // Recommended for three replicas: https://kafka.apache.org/documentation/#topicconfigs_min.insync.replicas
             settings.put("min.insync.replicas", "2");
         }
         settings.put("share.coordinator.state.topic.replication.factor", Integer.toString(topology.nodes()));
         settings.put("share.coordinator.state.topic.min.isr", topology.isCluster() ? "2" : "1");
-        // The most that Kafka allows: with the default of 2000, four workers would hold all that a partition hands out.
+        // Kafka's maximum. With the default of 2000, four workers would hold all of a partition's record locks.
         settings.put("group.share.partition.max.record.locks", "10000");
         settings.put("group.share.max.partition.max.record.locks", "10000");
-        // A worker hears of its partition by a heartbeat, and all are to work when the clock starts.
+        // Workers get their assignments through heartbeats, and all must be active when the measurement starts.
         settings.put("group.share.heartbeat.interval.ms", "1000");
         settings.put("group.share.min.heartbeat.interval.ms", "1000");
         if (isForced) {
@@ -73,7 +73,10 @@ final class KafkaServer {
         return broker;
     }
 
-    /** Waits until all nodes may be given replicas: they answer before the controllers know them. */
+    /**
+     * Waits until all nodes have joined the cluster. Nodes accept connections before they are registered with the
+     * controllers and can be assigned replicas.
+     */
     private static void awaitAll(List<String> addresses) throws IOException {
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", String.join(",", addresses)))) {

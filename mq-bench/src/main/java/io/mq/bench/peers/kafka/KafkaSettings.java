@@ -10,20 +10,20 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** What the clients of Kafka are told beyond their defaults, and who advises it. */
+/** The non-default settings of Kafka's clients, with the source of each recommendation. */
 final class KafkaSettings {
 
-    /** Reading needs nothing: with a backlog every fetch is as large as the defaults allow. */
+    /** Consumers need no tuning, because with a backlog every fetch already has the default maximum size. */
     static final Map<String, String> CONSUMER = Map.of("enable.auto.commit", "false");
 
-    /** Each message is acknowledged by itself. */
+    /** Share consumer settings that make workers acknowledge each message individually. */
     static final Map<String, String> WORKER = Map.of(
             "share.acknowledgement.mode", "explicit", "max.poll.records", Integer.toString(QueueClient.PREFETCH));
 
-    /** What a payload of 100 B takes in a batch. */
+    /** The size of a record with a 100 B payload inside a batch. */
     private static final int JOB_BYTES = 110;
 
-    /** Settings that a run depends on, and which cannot be replaced. */
+    /** Settings that the benchmark sets itself and that users cannot override. */
     private static final Set<String> FIXED = Set.of(
             ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
             ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
@@ -32,30 +32,32 @@ final class KafkaSettings {
     private KafkaSettings() {}
 
     /**
-     * What is advised for throughput and for latency, each setting with its source.
+     * Returns the recommended producer settings for the mode.
      *
-     * <p>The advice for throughput goes on with {@code acks=1} and a compression: with one copy {@code all} asks for no
-     * more than 1 does, and the payloads are random.
+     * <p>Throughput guides also recommend {@code acks=1} and compression, which are not used here. With one replica
+     * {@code acks=all} costs no more than {@code acks=1}, and the random payloads do not compress.
      *
-     * @param tuned replaces what is advised or adds to it, in all modes
+     * @param tuned settings that override or extend the recommended ones, in all modes
      */
     static Map<String, String> producer(PublishMode mode, Map<String, String> tuned) {
         Map<String, String> settings = new TreeMap<>();
         // The default since 3.0: https://kafka.apache.org/documentation/#producerconfigs_acks
         settings.put("acks", "all");
         if (mode == PublishMode.BATCHED) {
-            // 100000 to 200000: https://developer.confluent.io/tutorials/optimize-producer-throughput/confluent.html
+            // Recommended range 100000 to 200000:
+            // https://developer.confluent.io/tutorials/optimize-producer-throughput/confluent.html
             settings.put("batch.size", "200000");
-            // 10 to 100, on the same page. The buffer fills a batch before that.
+            // Confluent's throughput tutorial recommends 10 to 100. Under load, batches fill up sooner than that.
             settings.put("linger.ms", "10");
-            // As Kafka's authors measured it: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
+            // The value from the benchmark by Kafka's authors: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
             settings.put("buffer.memory", "67108864");
         } else if (mode == PublishMode.JOBS) {
-            // A share consumer acquires whole batches, also beyond max.poll.records.
+            // Limit the batch size, because a share consumer acquires whole batches even beyond max.poll.records.
             settings.put("batch.size", Integer.toString(QueueClient.PREFETCH * JOB_BYTES));
             settings.put("linger.ms", "10");
         } else {
-            // https://docs.confluent.io/cloud/current/client-apps/optimizing/latency.html; 5 by default since 4.0.
+            // Recommended for low latency (the default is 5 since Kafka 4.0):
+            // https://docs.confluent.io/cloud/current/client-apps/optimizing/latency.html
             settings.put("linger.ms", "0");
         }
         settings.putAll(tuned);
@@ -63,9 +65,9 @@ final class KafkaSettings {
     }
 
     /**
-     * Asks Kafka whether it would take these settings.
+     * Validates the settings with Kafka's own configuration parser.
      *
-     * @throws IllegalArgumentException naming the one that it would not
+     * @throws IllegalArgumentException if a setting is invalid; the message names the setting
      */
     static void requireValid(Map<String, String> tuned) {
         for (String key : tuned.keySet()) {

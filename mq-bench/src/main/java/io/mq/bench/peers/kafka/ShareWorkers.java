@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Members of a share group, each on a thread of its own. Their acks travel with the next poll's request. */
+/** Members of a Kafka share group, each on its own thread. Acks are sent with the next poll request. */
 final class ShareWorkers implements Closeable {
 
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -31,7 +31,7 @@ final class ShareWorkers implements Closeable {
     }
 
     void start(String topic, Map<String, Object> properties, int workers) {
-        // All are made before the first one polls, so that they join together.
+        // Create all consumers before any of them polls, so that they join the group at the same time.
         var consumers = Stream.generate(() ->
                         new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()))
                 .limit(workers)

@@ -1,2 +1,2 @@
-/** Apache Kafka: one process that is broker and controller, and Kafka's own Java clients. */
+/** Runs Apache Kafka, with each node as a combined broker and controller, and drives it with Kafka's Java clients. */
 package io.mq.bench.peers.kafka;

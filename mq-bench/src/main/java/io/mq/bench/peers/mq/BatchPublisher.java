@@ -8,7 +8,7 @@ import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
 import io.mq.client.SendCallback;
 
-/** mq's own producer with its defaults, which bounds by its own buffer what is unacknowledged. */
+/** Publishes with mq's producer and its default settings. The producer's buffer limits the unacknowledged data. */
 final class BatchPublisher implements Publisher {
 
     private final MqClient client;

@@ -10,7 +10,7 @@ import io.mq.client.MqException;
 import java.io.Closeable;
 import java.time.Duration;
 
-/** mq's own consumer on a thread of its own, reading without a group. */
+/** Runs an mq consumer without a group on its own thread. */
 final class BatchReader implements Closeable {
 
     private static final Duration POLL = Duration.ofSeconds(1);

@@ -11,7 +11,7 @@ import java.io.Closeable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An application of mq. */
+/** Implements the benchmark's client interface for mq. */
 final class MqBrokerClient implements QueueClient {
 
     private static final int PARTITIONS = 1;

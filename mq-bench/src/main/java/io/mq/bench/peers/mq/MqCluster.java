@@ -12,10 +12,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/** Starts nodes of mq that make one cluster. */
+/** Starts an mq cluster. */
 final class MqCluster {
 
-    /** Three application servers that boot at once take a minute on two cores, and longer beside other work. */
+    /** The startup timeout. Three application servers need a minute to start on two cores, and longer under load. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
     private MqCluster() {}

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** mq as {@code ./mq server} starts it. */
+/** mq with the same settings as {@code ./mq server}. */
 public final class MqPeer implements Peer {
 
     private static final String VERSION_FILE = "/META-INF/maven/io.mq/mq-bench/pom.properties";
@@ -27,7 +27,7 @@ public final class MqPeer implements Peer {
         return "mq";
     }
 
-    /** The version of this build, which the server comes from as well. */
+    /** Returns the version of this build, which is also the server's version. */
     @Override
     public String version() throws IOException {
         Properties properties = new Properties();

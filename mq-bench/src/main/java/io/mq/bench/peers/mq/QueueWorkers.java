@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-/** Workers of a queue group, each with a client of its own. */
+/** The workers of an mq queue group, each with its own client. */
 final class QueueWorkers implements Closeable {
 
     private final List<MqClient> clients;
@@ -25,7 +25,7 @@ final class QueueWorkers implements Closeable {
                 .prefetch(QueueClient.PREFETCH)
                 .settlementListener((message, state, failure) -> confirmed.answered(failure))
                 .build();
-        // The first workers would otherwise be through the backlog before the last have connected.
+        // Hold back processing until all workers have started, or the first ones would drain the backlog alone.
         CountDownLatch allThere = new CountDownLatch(1);
         for (MqClient client : clients) {
             QueueWorker worker = client.worker(config, message -> {
@@ -40,7 +40,7 @@ final class QueueWorkers implements Closeable {
         allThere.countDown();
     }
 
-    /** Closes all at once, since those that are left would keep the machine busy. */
+    /** Closes all clients in parallel, because workers that are still running would slow down the shutdown. */
     @Override
     public void close() {
         clients.stream()

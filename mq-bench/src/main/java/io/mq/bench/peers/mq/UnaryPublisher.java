@@ -10,7 +10,7 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.proto.PublishRequest;
 
-/** One call per message. */
+/** Publishes each message with a separate unary call. */
 final class UnaryPublisher implements Publisher {
 
     private final String topic;

@@ -3,7 +3,7 @@ package io.mq.bench.peers.mq;
 import io.grpc.stub.StreamObserver;
 import io.mq.bench.peers.broker.Window;
 
-/** Leaves a window when a unary call is answered. */
+/** Frees a slot in the in-flight {@link Window} when a unary call succeeds or fails. */
 public record WindowAnswer<A>(Window window) implements StreamObserver<A> {
 
     @Override

@@ -1,2 +1,2 @@
-/** mq as it ships, and an application of it. */
+/** Runs mq with its default settings and drives it with mq's Java client. */
 package io.mq.bench.peers.mq;

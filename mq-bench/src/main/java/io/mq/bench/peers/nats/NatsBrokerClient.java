@@ -15,7 +15,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** An application with NATS's Java client. A topic is a stream with one subject of the same name. */
+/**
+ * Implements the benchmark's client interface with the NATS Java client. Each topic is a JetStream stream with one
+ * subject of the same name.
+ */
 final class NatsBrokerClient implements BrokerClient {
 
     private final int inFlightMax;
@@ -23,7 +26,7 @@ final class NatsBrokerClient implements BrokerClient {
     private final Options options;
     private final Connection connection;
 
-    /** @param inFlightMax messages that a producer has unacknowledged, unless each is sent by itself */
+    /** @param inFlightMax a producer's limit on unacknowledged messages, except in {@link PublishMode#SINGLE} */
     NatsBrokerClient(List<String> addresses, int inFlightMax) throws IOException {
         this.inFlightMax = inFlightMax;
         this.replicas = addresses.size();

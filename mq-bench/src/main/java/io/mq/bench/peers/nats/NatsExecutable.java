@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where nats-server is. */
+/** Locates the nats-server executable. */
 final class NatsExecutable {
 
     private static final String NAME = "nats-server";
 
-    /** Debian's package puts it where only root's PATH leads. */
+    /** Debian installs nats-server in this directory, which is only on root's PATH. */
     private static final String DEBIAN = "/usr/sbin";
 
     private NatsExecutable() {}

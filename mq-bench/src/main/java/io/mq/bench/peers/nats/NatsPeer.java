@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** NATS JetStream as it comes, which forces its files every two minutes. */
+/** NATS JetStream with its default settings, under which it fsyncs its files every two minutes. */
 public final class NatsPeer implements Peer {
 
     /**
-     * What NATS's Go client allows by default (its constant is {@code defaultAsyncPubAckInflight}); the Java client has
-     * no bound. Source: https://github.com/nats-io/nats.go/blob/main/js.go
+     * The default limit on unacknowledged messages, taken from {@code defaultAsyncPubAckInflight} in the NATS Go client
+     * (https://github.com/nats-io/nats.go/blob/main/js.go). The Java client has no limit.
      */
     public static final int IN_FLIGHT_MAX = 4000;
 
     private final int inFlightMax;
 
-    /** @param inFlightMax messages that a producer has unacknowledged, unless each is sent by itself */
+    /** @param inFlightMax a producer's limit on unacknowledged messages, except in {@link PublishMode#SINGLE} */
     public NatsPeer(int inFlightMax) {
         this.inFlightMax = inFlightMax;
     }

@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** JetStream's asynchronous publishing, with a bound that the Java client leaves to the application. */
+/** Publishes asynchronously to JetStream. It limits the messages in flight, because the Java client does not. */
 final class NatsPublisher implements Publisher {
 
-    /** Longer than a slow disk stalls. */
+    /** Long enough to outlast a stall of a slow disk. */
     private static final Duration ACKNOWLEDGEMENT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String subject;

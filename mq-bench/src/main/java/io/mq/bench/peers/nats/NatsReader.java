@@ -8,7 +8,7 @@ import io.nats.client.PushSubscribeOptions;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** An ordered push consumer, the fastest that JetStream has: it is sent messages without asking and confirms none. */
+/** Reads with an ordered push consumer, which is JetStream's fastest kind because it sends no pull requests or acks. */
 final class NatsReader implements Closeable {
 
     private final Connection connection;

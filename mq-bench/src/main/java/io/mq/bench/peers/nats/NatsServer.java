@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Starts the nodes of a NATS server with JetStream. */
+/** Starts a single NATS node or a NATS cluster, with JetStream enabled. */
 final class NatsServer {
 
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** Far more than they need on two busy cores. */
+    /** A generous timeout, far above the time that the nodes need to form a cluster on two busy cores. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
     private static final long POLL_MILLIS = 100;
@@ -27,10 +27,10 @@ final class NatsServer {
     private NatsServer() {}
 
     /**
-     * Where a node is reached.
+     * The ID and ports of a node.
      *
-     * @param id from 1 on
-     * @param clusterPort for the other nodes
+     * @param id the node ID, starting at 1
+     * @param clusterPort the port that other nodes connect to
      */
     private record Node(int id, int port, int clusterPort) {
 
@@ -65,7 +65,10 @@ final class NatsServer {
         return broker;
     }
 
-    /** Waits until a stream can be made: the nodes answer before they know each other and who leads. */
+    /**
+     * Waits until a stream can be created. Nodes accept connections before they have formed a cluster and elected a
+     * leader.
+     */
     private static void awaitJetStream(List<String> addresses) throws IOException {
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         try (NatsBrokerClient client = new NatsBrokerClient(addresses, 1)) {

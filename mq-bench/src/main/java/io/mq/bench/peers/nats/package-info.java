@@ -1,2 +1,2 @@
-/** NATS JetStream: the nats-server that is installed, with a file store, and NATS's Java client. */
+/** Runs the installed nats-server with JetStream file storage, and drives it with the NATS Java client. */
 package io.mq.bench.peers.nats;

@@ -10,15 +10,18 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Workers that share a backlog and do nothing but acknowledge; what counts is what the broker has confirmed. Where the
- * backlog ends before the time does, a new group goes through it again.
+ * Measures broker-confirmed acks per second, using workers that share a backlog and only acknowledge messages. If the
+ * backlog runs out before the measurement ends, a new group reads it again.
  */
 final class AckLoad implements Load {
 
     private static final int BYTES = 100;
     private static final long SAMPLE_MILLIS = 10;
 
-    /** The clock stands during so many messages at either end of a pass, while workers come and run dry. */
+    /**
+     * The number of messages excluded at the start and end of each pass, while workers are joining or running out of
+     * work.
+     */
     private static final long EDGE_MESSAGES = 50_000;
 
     private final int workers;

@@ -6,20 +6,20 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the time from the first of a number of messages to the last. */
+/** Measures the time between the first and the last of an expected number of messages. */
 final class Arrivals implements Deliveries {
 
     private final long expected;
     private final CountDownLatch end = new CountDownLatch(1);
 
-    /** Owned by the consumer's thread until the end. */
+    /** Accessed only by the consumer's thread until the {@code end} latch is released. */
     private long received;
 
     private long firstNanos;
     private long lastNanos;
     private Throwable failure;
 
-    /** @param expected two at least */
+    /** @param expected the number of messages, at least 2 */
     Arrivals(long expected) {
         this.expected = expected;
     }
@@ -44,7 +44,7 @@ final class Arrivals implements Deliveries {
         }
     }
 
-    /** Nanoseconds from the first message to the last. */
+    /** Waits for all messages and returns the nanoseconds between the first and the last. */
     long await(Duration timeout) throws IOException, InterruptedException {
         if (!end.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException("%,d messages have not arrived after %s".formatted(expected, timeout));

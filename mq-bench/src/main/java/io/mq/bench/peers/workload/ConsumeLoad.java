@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One consumer that reads what is stored, from the oldest message to the newest, again and again. The clock runs from
- * the first message to the last, so connecting is not in it.
+ * Measures the throughput of one consumer that repeatedly reads a pre-filled topic. Each pass is timed from its first
+ * message to its last, which excludes connection setup.
  */
 final class ConsumeLoad implements Load {
 
@@ -45,7 +45,7 @@ final class ConsumeLoad implements Load {
         }
     }
 
-    /** Messages per second over as many whole passes as the time takes, one at least. */
+    /** Reads the whole topic repeatedly for at least {@code nanosMin}, and returns the messages per second. */
     private static double passes(BrokerClient client, String topic, long messages, long nanosMin)
             throws IOException, InterruptedException {
         long nanos = 0;

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** Takes how late each message is, after a number of them that do not count. */
+/** Records the end-to-end latency of each message, after skipping a number of warm-up messages. */
 final class Delays implements Deliveries {
 
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -16,7 +16,7 @@ final class Delays implements Deliveries {
     private final long expected;
     private final CountDownLatch end = new CountDownLatch(1);
 
-    /** Owned by the consumer's thread until the end. */
+    /** Accessed only by the consumer's thread until the {@code end} latch is released. */
     private final Histogram histogram = new Histogram(SIGNIFICANT_DIGITS);
 
     private long received;
@@ -27,7 +27,7 @@ final class Delays implements Deliveries {
         this.expected = ignored + measured;
     }
 
-    /** @param head when the message was due, by {@link System#nanoTime} */
+    /** @param head the message's scheduled send time, from {@link System#nanoTime} */
     @Override
     public void delivered(long head) {
         received++;
@@ -47,7 +47,7 @@ final class Delays implements Deliveries {
         }
     }
 
-    /** Nanoseconds of all measured messages, once they are there. */
+    /** Waits for all messages and returns their latencies in nanoseconds. */
     Histogram await(Duration timeout) throws IOException, InterruptedException {
         if (!end.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException("%,d messages have not arrived after %s".formatted(expected, timeout));

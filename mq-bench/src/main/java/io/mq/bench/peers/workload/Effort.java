@@ -3,30 +3,31 @@ package io.mq.bench.peers.workload;
 import java.time.Duration;
 
 /**
- * How much is done for one figure.
+ * The durations and data volume of a measurement.
  *
- * @param firstWarmUp of publishing before the first workload: client and broker have just started, and are still busy
- *     with loading and compiling their code
- * @param warmUp of each workload before it is measured
- * @param measured of each workload
- * @param storedBytes that a consumer reads from the oldest to the newest, again and again until the time is over
- * @param storedMessagesMax of them, where they are small: a second's worth of the fastest broker is enough
+ * @param firstWarmUp how long to publish before the first workload, to cover class loading and JIT compilation in the
+ *     newly started client and broker
+ * @param warmUp the warm-up time of each workload
+ * @param measured the measured time of each workload
+ * @param storedBytes the size of the backlog that consumer workloads read repeatedly
+ * @param storedMessagesMax the limit on messages in the backlog; about one second's worth for the fastest broker
  */
 public record Effort(
         Duration firstWarmUp, Duration warmUp, Duration measured, long storedBytes, long storedMessagesMax) {
 
-    /** For figures. */
+    /** The settings for a full benchmark. */
     private static final Effort FULL =
             new Effort(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(10), 1_000_000_000, 2_000_000);
 
-    /** For a first impression: all workloads on all brokers in under three minutes. */
+    /** The settings for {@code --quick}, which runs all workloads on all brokers in under three minutes. */
     private static final Effort QUICK =
             new Effort(Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(2), 100_000_000, 400_000);
 
     /**
-     * What is done for brokers of so many nodes: all of them load and compile their code with the same processors.
+     * Returns the settings for a broker with the given node count. The first warm-up grows with the node count, because
+     * all nodes share the same cores for JIT compilation.
      *
-     * @param isQuick for a first impression
+     * @param isQuick whether to use the short {@code --quick} settings
      */
     public static Effort of(boolean isQuick, int nodes) {
         Effort alone = isQuick ? QUICK : FULL;
@@ -38,7 +39,7 @@ public record Effort(
                 alone.storedMessagesMax);
     }
 
-    /** Messages of this size that a consumer finds. */
+    /** Returns the number of messages in the backlog for the given payload size. */
     public long storedMessages(int bytes) {
         return Math.min(storedBytes / bytes, storedMessagesMax);
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * From publishing to delivery at a fixed rate. Each message carries the moment at which it was due, not at which it was
- * sent, so a broker that stalls is charged for all that it kept waiting (no coordinated omission).
+ * Measures publish-to-delivery latency at a fixed rate. Latency is measured from each message's scheduled send time
+ * instead of its actual send time, which avoids coordinated omission.
  */
 class EndToEndLoad implements Load {
 
@@ -24,8 +24,8 @@ class EndToEndLoad implements Load {
     private final int bytes;
 
     /**
-     * @param rate messages per second
-     * @param bytes of a payload, 8 at least
+     * @param rate the publish rate in messages per second
+     * @param bytes the payload size, at least 8
      */
     EndToEndLoad(int rate, int bytes) {
         this.rate = rate;
@@ -51,13 +51,15 @@ class EndToEndLoad implements Load {
         }
     }
 
-    /** Starts whoever receives the messages. */
+    /** Starts the consumer. Subclasses can start a queue worker instead. */
     Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)
             throws IOException, InterruptedException {
         return client.consume(topic, deliveries);
     }
 
-    /** How many messages {@link #consume} publishes. */
+    /**
+     * Returns the number of probe messages that {@link #consume} publishes, which are excluded from the measurement.
+     */
     int probes() {
         return 0;
     }

@@ -5,19 +5,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** One way to load a broker. */
+/** Generates load on a broker and measures the result. */
 interface Load {
 
-    /** The longest that anything is waited for: more than the stall of a slow disk, so it is a failure. */
+    /** The timeout for every wait. It exceeds any stall of a slow disk, so reaching it means a failure. */
     Duration PATIENCE = Duration.ofSeconds(120);
 
     Measure measure();
 
-    /** Whether it needs a client that has queues. */
+    /** Returns whether this load requires a {@link QueueClient}. */
     default boolean isOfQueue() {
         return false;
     }
 
-    /** @param topic there and empty */
+    /** @param topic an existing empty topic */
     List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException;
 }

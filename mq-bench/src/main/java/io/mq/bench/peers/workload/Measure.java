@@ -2,11 +2,11 @@ package io.mq.bench.peers.workload;
 
 import java.util.List;
 
-/** What the figures of a workload are. */
+/** The kind of result that a workload produces, with its unit and statistics. */
 public enum Measure {
-    /** Messages per second, acknowledged or received. */
+    /** Messages acknowledged or received per second. */
     THROUGHPUT("messages/s", List.of(""), 0, "%,.0f"),
-    /** From the moment at which a message was due to be sent to its arrival at the consumer. */
+    /** The time from a message's scheduled send time to its arrival at the consumer. */
     LATENCY("ms", List.of("p50", "p99", "p99.9"), 1, "%,.3f");
 
     private final String unit;
@@ -25,12 +25,12 @@ public enum Measure {
         return unit;
     }
 
-    /** The names of the figures; an only one has an empty name. */
+    /** Returns the names of the statistics, such as p99. A measure with only one statistic uses an empty name. */
     public List<String> figures() {
         return figures;
     }
 
-    /** Which figure stands for all, where only one can. */
+    /** Returns the index of the primary statistic, which is used when only one value can be shown. */
     public int main() {
         return main;
     }
@@ -39,7 +39,7 @@ public enum Measure {
         return this == THROUGHPUT;
     }
 
-    /** For people. */
+    /** Formats a value for human-readable output. */
     public String format(double figure) {
         return format.formatted(figure);
     }

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** One producer that sends as fast as it is let; what counts is what was acknowledged while the clock ran. */
+/**
+ * Measures the throughput of one producer that sends as fast as back-pressure allows. Only messages acknowledged during
+ * the measured interval count.
+ */
 final class PublishLoad implements Load {
 
     private final PublishMode mode;
@@ -29,7 +32,7 @@ final class PublishLoad implements Load {
         return List.of(rate(client, topic, effort.warmUp(), effort.measured()));
     }
 
-    /** Messages per second. */
+    /** Publishes through the warm-up and the measured interval, and returns the acknowledged messages per second. */
     double rate(BrokerClient client, String topic, Duration warmUp, Duration measured)
             throws IOException, InterruptedException {
         Acknowledgements acknowledgements = new Acknowledgements();

@@ -8,7 +8,7 @@ import io.mq.bench.peers.broker.QueueClient;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** From publishing to one worker, which acknowledges each message. */
+/** Measures the latency from publishing to a single queue worker, which acknowledges each message. */
 final class QueueEndToEndLoad extends EndToEndLoad {
 
     QueueEndToEndLoad(int rate, int bytes) {
@@ -20,7 +20,10 @@ final class QueueEndToEndLoad extends EndToEndLoad {
         return true;
     }
 
-    /** Waits until a first message has gone through: to join a group may take longer than the warm-up. */
+    /**
+     * Starts the worker and waits until it has acknowledged a probe message, because joining a group may take longer
+     * than the warm-up.
+     */
     @Override
     Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)
             throws IOException, InterruptedException {

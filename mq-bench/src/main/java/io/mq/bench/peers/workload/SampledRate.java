@@ -2,7 +2,7 @@ package io.mq.bench.peers.workload;
 
 import java.time.Duration;
 
-/** A rate from stretches of time that need not touch each other, of which the first are the warm-up. */
+/** Computes a rate from sample intervals that need not be contiguous. The first samples are discarded as warm-up. */
 final class SampledRate {
 
     private final long nanosMin;

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What is measured on each broker: one producer, one consumer or some workers, one topic of one partition. */
+/**
+ * The workloads run on each broker. Each uses one single-partition topic, with one producer and at most one consumer or
+ * group of workers.
+ */
 public enum Workload {
     PUBLISH_100B("publish-100B", new PublishLoad(PublishMode.BATCHED, 100)),
     PUBLISH_1KIB("publish-1KiB", new PublishLoad(PublishMode.BATCHED, 1024)),
@@ -34,12 +37,12 @@ public enum Workload {
         this.load = load;
     }
 
-    /** The word for it in options and results. */
+    /** Returns the name used in options and results. */
     public String label() {
         return label;
     }
 
-    /** Those that are run where no others are asked for. */
+    /** Returns the workloads that run by default. */
     public static List<Workload> usual(Topology topology) {
         return topology.isCluster()
                 ? List.of(PUBLISH_100B, PUBLISH_1KIB, E2E_500)
@@ -52,7 +55,7 @@ public enum Workload {
                 .findFirst();
     }
 
-    /** Whether workers settle single messages in it. */
+    /** Returns whether this workload uses queue workers, which acknowledge messages individually. */
     public boolean isOfQueue() {
         return load.isOfQueue();
     }
@@ -61,14 +64,17 @@ public enum Workload {
         return load.measure();
     }
 
-    /** Before the first workload: what no figure should contain. */
+    /** Warms up the client and the broker before the first workload, so that startup costs are not measured. */
     public static void warmUp(BrokerClient client, Effort effort) throws IOException, InterruptedException {
         client.createTopic(WARM_UP);
         double unused = new PublishLoad(PublishMode.BATCHED, WARM_UP_BYTES)
                 .rate(client, WARM_UP, effort.firstWarmUp(), Duration.ZERO);
     }
 
-    /** Runs it on a broker that has not run it before; returns the figures that {@link #measure} names. */
+    /**
+     * Runs this workload and returns the statistics defined by {@link #measure}. It can run only once per broker,
+     * because it creates its topic.
+     */
     public List<Double> run(BrokerClient client, Effort effort) throws IOException, InterruptedException {
         client.createTopic(label);
         return load.run(client, label, effort);

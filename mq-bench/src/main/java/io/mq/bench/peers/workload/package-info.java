@@ -1,2 +1,2 @@
-/** What is measured, by the same code for every broker. */
+/** Broker-independent workloads, so that the same code measures every broker. */
 package io.mq.bench.peers.workload;
