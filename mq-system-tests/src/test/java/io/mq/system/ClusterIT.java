@@ -1,7 +1,6 @@
 package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
-import static io.mq.system.ClusterServers.awaitMember;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,14 +20,25 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real servers: a single node grows into a cluster, any node answers, and the loss of the leader loses nothing. */
-class ClusterIT {
+/** A single node grows into a cluster with one shard. Any node serves consumers, and the loss of the leader loses nothing. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ClusterIT extends ConsumersContract {
 
-    @TempDir
-    private Path directory;
+    @Override
+    Servers start(Path directory) throws IOException {
+        try (ServerProcess single = ServerProcess.start(ServerOptions.in(directory.resolve("n0")));
+                TestClient client = new TestClient(single.grpcAddress())) {
+            client.createTopic("orders", 1);
+            assertThat(client.publish("orders", "before").getDurability()).isEqualTo(Durability.FSYNCED);
+        }
+        return Servers.grown(directory);
+    }
 
     private static PublishResponse publishUntilTaken(TestClient client, String payload) {
         return await().atMost(SOON)
@@ -66,47 +76,30 @@ class ClusterIT {
     }
 
     @Test
-    void singleNodeGrowsAndItsLossLosesNothing() throws Exception {
-        try (ServerProcess single = ServerProcess.start(ServerOptions.in(directory.resolve("n0")));
-                TestClient client = new TestClient(single.grpcAddress())) {
-            client.createTopic("orders", 1);
-            assertThat(client.publish("orders", "before").getDurability()).isEqualTo(Durability.FSYNCED);
-        }
-        try (ClusterServers servers = new ClusterServers(directory)) {
-            growAndLoseNodes(servers, directory);
-        }
-    }
-
-    private static void growAndLoseNodes(ClusterServers servers, Path home) throws IOException {
-        ServerProcess first = servers.launch(0);
-        awaitMember(first);
-        ServerProcess second = servers.launch(1);
-        ServerProcess third = servers.launch(2);
-        awaitMember(second);
-        awaitMember(third);
+    @Order(Integer.MAX_VALUE)
+    void clusterHasWhatTheSingleNodeHadAndTheLossOfANodeLosesNothing(@TempDir Path home) throws IOException {
         List<String> acknowledged = new ArrayList<>(List.of("before"));
-        try (TestClient follower = new TestClient(second.grpcAddress())) {
-            for (int i = 0; i < 20; i++) {
-                assertThat(publishUntilTaken(follower, "m" + i).getDurability()).isEqualTo(Durability.REPLICATED);
-                acknowledged.add("m" + i);
-            }
-            assertThat(read(follower, acknowledged.size())).isEqualTo(acknowledged);
-            first.kill();
-            publishUntilTaken(follower, "after");
-            acknowledged.add("after");
-            // What was sent again while nobody led may be there twice, since it had no number.
-            assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
-            assertThat(read(follower, acknowledged.size())).contains("after");
+        TestClient follower = servers.client(1);
+        for (int i = 0; i < 20; i++) {
+            assertThat(publishUntilTaken(follower, "m" + i).getDurability()).isEqualTo(Durability.REPLICATED);
+            acknowledged.add("m" + i);
         }
-        ServerProcess returned = servers.launch(0);
-        awaitMember(returned);
-        ClusterWalk.drainAndResume(returned.httpUrl(), "n0");
-        drainAndResumeByCommand(TestShell.in(home, second.httpUrl()), "n1");
-        third.kill();
-        try (TestClient survivor = new TestClient(second.grpcAddress())) {
-            publishUntilTaken(survivor, "last");
-            acknowledged.add("last");
-            assertThat(read(survivor, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
-        }
+        assertThat(read(follower, acknowledged.size())).isEqualTo(acknowledged);
+
+        servers.kill(0);
+        publishUntilTaken(follower, "after");
+        acknowledged.add("after");
+
+        // What was sent again while nobody led may be there twice, since it had no number.
+        assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
+        assertThat(read(follower, acknowledged.size())).contains("after");
+
+        servers.startAgain(0);
+        ClusterWalk.drainAndResume(servers.httpUrl(0), "n0");
+        drainAndResumeByCommand(TestShell.in(home, servers.httpUrl(1)), "n1");
+        servers.kill(2);
+        publishUntilTaken(follower, "last");
+        acknowledged.add("last");
+        assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
     }
 }

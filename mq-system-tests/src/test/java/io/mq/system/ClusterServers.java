@@ -16,10 +16,13 @@ import java.util.stream.Stream;
 /** Three servers on this machine that are to form a cluster; none runs at first. */
 final class ClusterServers implements AutoCloseable {
 
-    /** Servers that boot at once on two cores take half a minute each. */
-    static final Duration SOON = Duration.ofSeconds(120);
+    /** Servers that boot at once on two cores take half a minute each, and longer beside other tests. */
+    static final Duration SOON = Duration.ofMinutes(4);
 
     static final int SIZE = 3;
+
+    /** With the default, a loaded machine causes elections that no test has asked for. */
+    private static final String ELECTION_TIMEOUT = "2s";
 
     private final List<ServerOptions> options = new ArrayList<>();
     private final List<ServerProcess> servers = new ArrayList<>();
@@ -42,6 +45,7 @@ final class ClusterServers implements AutoCloseable {
                     "--cluster-addr", "127.0.0.1:" + ports.get(i),
                     "--cluster-seeds", seeds);
             options.add(ServerOptions.in(directory.resolve("n" + i))
+                    .with("mq.cluster.election-timeout", ELECTION_TIMEOUT)
                     .withArguments(
                             Stream.concat(own.stream(), Stream.of(arguments)).toArray(String[]::new)));
         }

@@ -1,8 +1,8 @@
 package io.mq.system;
 
+import static io.mq.system.Tail.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
@@ -18,12 +18,9 @@ import io.mq.client.TopicSettings;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishBatchResponse;
 import io.mq.proto.RecordBatch;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,44 +31,32 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A topic that has compressed batches validated, on the real server with the libraries that it brings. */
-@SharesMachine
+@ExtendWith(SharedServer.class)
 class CompressedBatchesIT {
 
-    private static final String TOPIC = "validated";
-    private static final TopicSettings VALIDATED =
+    static final String TOPIC = "validated";
+    static final TopicSettings VALIDATED =
             new TopicSettings(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.of(true));
     private static final int MAGIC = 0x0142514D;
 
-    @TempDir
-    private Path directory;
-
-    private ServerOptions options;
-    private ServerProcess server;
     private MqClient client;
-    private TestClient calls;
 
     @BeforeEach
-    void start() throws IOException {
-        // The port stays, so that the clients find the server again.
-        options = ServerOptions.in(directory).onOnePort();
-        server = ServerProcess.start(options);
-        client = MqClient.forTarget(server.grpcAddress()).build();
-        calls = new TestClient(server.grpcAddress());
-        client.admin().createTopic(TOPIC, 1, VALIDATED).join();
+    void connect() throws IOException {
+        client = MqClient.forTarget(SharedServer.running().grpcAddress()).build();
     }
 
     @AfterEach
-    void stop() {
-        calls.close();
+    void disconnect() {
         client.close();
-        server.close();
     }
 
     @Test
     void batchesOfTheJavaClientAreTakenWithEveryCodec() {
+        client.admin().createTopic(TOPIC, 1, VALIDATED).join();
         List<String> sent = new ArrayList<>();
         for (Compression codec : Compression.values()) {
             try (Producer producer = client.producer(
@@ -85,7 +70,7 @@ class CompressedBatchesIT {
         }
         try (Consumer reader = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
             List<String> read = new ArrayList<>();
-            await().until(() -> {
+            soon().until(() -> {
                 reader.poll(Duration.ofMillis(200)).forEach(message -> read.add(message.payloadText()));
                 return read.size() >= sent.size();
             });
@@ -93,18 +78,10 @@ class CompressedBatchesIT {
         }
     }
 
-    @Test
-    void batchThatIsNotCompressedAsItSaysIsRefusedAlsoByTheNextLifeOfTheServer() throws Exception {
-        assertRefused();
-        server.kill();
-        server = ServerProcess.start(options);
-        assertThat(client.admin().describeTopic(TOPIC).join().settings()).isEqualTo(VALIDATED);
-        assertRefused();
-    }
-
-    private void assertRefused() {
+    /** Batches that are not compressed as they claim leave the topic empty. {@link RestartIT} calls this around a restart. */
+    static void assertRefused(MqClient client, TestClient calls) {
         for (Compression codec : List.of(Compression.LZ4, Compression.ZSTD)) {
-            assertThatThrownBy(() -> publish(notCompressed(codec)))
+            assertThatThrownBy(() -> publish(calls, notCompressed(codec)))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             e -> assertThat(e.getStatus().getCode()).isEqualTo(Code.INVALID_ARGUMENT))
@@ -114,7 +91,7 @@ class CompressedBatchesIT {
         assertThat(client.admin().describeTopic(TOPIC).join().messages()).isZero();
     }
 
-    private PublishBatchResponse publish(RecordBatch batch) {
+    private static PublishBatchResponse publish(TestClient calls, RecordBatch batch) {
         return calls.calls()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic(TOPIC)

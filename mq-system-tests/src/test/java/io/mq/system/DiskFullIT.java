@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that is really full: a small file system of its own, which only root can mount. */
-@SharesMachine
 class DiskFullIT {
 
     private static final int DISK_FULL = 8;
@@ -84,7 +83,7 @@ class DiskFullIT {
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
             // A fast producer is stopped before the mark, and the next checkpoints give journal files back.
-            await().during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
+            await().atMost(Tail.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.calls()
@@ -107,7 +106,7 @@ class DiskFullIT {
                             .setName("t")
                             .setConfig(TopicConfig.newBuilder().setRetentionBytes(8 << 20))
                             .build());
-            await().atMost(Duration.ofSeconds(30))
+            await().atMost(Tail.SOON)
                     .ignoreExceptions()
                     .untilAsserted(() ->
                             assertThat(client.publish("t", PAYLOAD).getOffset()).isEqualTo(stored));
@@ -132,16 +131,26 @@ class DiskFullIT {
             stored = publishUntilRefused(client);
             server.kill();
         }
-        ServerProcess full = ServerProcess.launch(options("0"));
-        int status = full.awaitExit(Duration.ofSeconds(60)).orElse(0);
-        full.close();
-        assertThat(status).isIn(0, DISK_FULL);
+        assertStartsOrReportsTheFullDisk();
 
         Files.delete(ballast);
         try (ServerProcess server = ServerProcess.start(options("0"));
                 TestClient client = new TestClient(server.grpcAddress())) {
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.publish("t", PAYLOAD).getOffset()).isGreaterThanOrEqualTo(stored);
+        }
+    }
+
+    private void assertStartsOrReportsTheFullDisk() throws IOException, InterruptedException {
+        try (ServerProcess full = ServerProcess.launch(options("0"))) {
+            try {
+                full.awaitReady();
+            } catch (IOException notReady) {
+                assertThat(full.awaitExit(Tail.SOON)).as(notReady.getMessage()).contains(DISK_FULL);
+                return;
+            }
+            // Long enough for several checkpoints and retention runs to meet the full disk.
+            assertThat(full.awaitExit(Duration.ofSeconds(3)).orElse(0)).isIn(0, DISK_FULL);
         }
     }
 

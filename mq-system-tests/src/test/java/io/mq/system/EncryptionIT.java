@@ -26,8 +26,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,6 +45,9 @@ class EncryptionIT {
 
     /** Forced into its segment before it is journaled. */
     private static final int LARGE_BYTES = 300_000;
+
+    /** The other nodes of the cluster have the key from the start. Nothing is encrypted until the last one has it. */
+    private static final int NODES_WITHOUT_KEY = Boolean.getBoolean("mq.system.full-size") ? ClusterServers.SIZE : 1;
 
     @TempDir
     private Path directory;
@@ -120,7 +123,9 @@ class EncryptionIT {
 
     private static List<Path> filesWithMarker(Path root) throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
+            // The server's own archives are 200 MB on each node.
             return all.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().matches(".*/runtime/.*\\.[jew]ar"))
                     .filter(EncryptionIT::hasMarker)
                     .toList();
         }
@@ -135,8 +140,7 @@ class EncryptionIT {
     }
 
     @Test
-    @SharesMachine
-    void killedNodeLeavesNothingToReadWithoutTheKey() throws Exception {
+    void killedNodeLeavesNothingToReadWithoutTheKeyAndReportsAFlippedBit() throws Exception {
         ServerOptions plain = ServerOptions.in(directory.resolve("node"));
         ServerOptions options = plain.with(KEY_FILE, keyFile.toString());
         List<String> published = new ArrayList<>();
@@ -157,7 +161,7 @@ class EncryptionIT {
         }
 
         ServerProcess refused = ServerProcess.launch(plain);
-        assertThat(refused.awaitExit(Duration.ofSeconds(60))).contains(BAD_CONFIGURATION);
+        assertThat(refused.awaitExit(SOON)).contains(BAD_CONFIGURATION);
         assertThat(refused.errors().lines().reduce("", (earlier, line) -> line))
                 .startsWith("mq: the data are encrypted under master key ");
 
@@ -165,24 +169,18 @@ class EncryptionIT {
                 TestClient client = new TestClient(server.grpcAddress())) {
             assertThat(read(client, published.size())).isEqualTo(published);
             assertJobsAreKept(client);
+            server.terminate();
+            assertThat(server.awaitExit(SOON)).contains(0);
         }
+        assertFlippedBitIsReported(options, published.size());
     }
 
-    @Test
-    @SharesMachine
-    void flippedBitIsTold() throws Exception {
-        ServerOptions options = ServerOptions.in(directory.resolve("node")).with(KEY_FILE, keyFile.toString());
-        try (ServerProcess server = ServerProcess.start(options);
-                TestClient client = new TestClient(server.grpcAddress())) {
-            client.createTopic("secrets", 1);
-            publish(client, 0);
-            server.terminate();
-            assertThat(server.awaitExit(Duration.ofSeconds(30))).contains(0);
-        }
+    /** Damages the last of {@code count} secrets, which are in the largest segment of a node that was stopped. */
+    private static void assertFlippedBitIsReported(ServerOptions options, int count) throws Exception {
         Path segment;
         try (Stream<Path> all = Files.walk(options.dataDirectory().resolve("shards"))) {
             segment = all.filter(path -> path.toString().endsWith(".log"))
-                    .findFirst()
+                    .max(Comparator.comparingLong(path -> path.toFile().length()))
                     .orElseThrow();
         }
         byte[] content = Files.readAllBytes(segment);
@@ -193,7 +191,7 @@ class EncryptionIT {
                 TestClient client = new TestClient(server.grpcAddress());
                 RestClient rest = new RestClient(server.httpUrl())) {
             assertThatExceptionOfType(StatusRuntimeException.class)
-                    .isThrownBy(() -> read(client, 1))
+                    .isThrownBy(() -> read(client, count))
                     .satisfies(e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.DATA_LOSS));
             assertThat(rest.get("/metrics").body()).contains("mq_damages 1");
         }
@@ -205,6 +203,9 @@ class EncryptionIT {
         try (ClusterServers servers = new ClusterServers(directory, "--cluster-shards", "2")) {
             List<ServerProcess> running = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
+                if (i >= NODES_WITHOUT_KEY) {
+                    giveKey(servers, i);
+                }
                 running.add(servers.launch(i));
             }
             for (ServerProcess server : running) {
@@ -217,9 +218,9 @@ class EncryptionIT {
                 });
             }
             List<String> published = new ArrayList<>();
-            for (int i = 0; i < ClusterServers.SIZE; i++) {
+            for (int i = 0; i < NODES_WITHOUT_KEY; i++) {
                 running.get(i).terminate();
-                assertThat(running.get(i).awaitExit(Duration.ofSeconds(30))).isPresent();
+                assertThat(running.get(i).awaitExit(SOON)).isPresent();
                 // While a node is away nothing is encrypted, and the last of these are in the logs' open files: a large
                 // one, a small one.
                 try (TestClient client = new TestClient(
@@ -227,8 +228,10 @@ class EncryptionIT {
                     published.add(publish(client, 109 + 10 * i));
                     published.add(publish(client, 100 + i));
                 }
-                servers.set(i, KEY_FILE, keyFile.toString());
-                servers.set(i, "mq.checkpoint.interval", "2s");
+                soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                        .untilAsserted(
+                                () -> assertThat(filesWithMarker(directory)).isNotEmpty());
+                giveKey(servers, i);
                 running.set(i, servers.launch(i));
                 awaitMember(running.get(i));
             }
@@ -259,6 +262,11 @@ class EncryptionIT {
         for (int i = 0; i < ClusterServers.SIZE; i++) {
             assertThat(filesWithMarker(directory.resolve("n" + i))).isEmpty();
         }
+    }
+
+    private void giveKey(ClusterServers servers, int node) {
+        servers.set(node, KEY_FILE, keyFile.toString());
+        servers.set(node, "mq.checkpoint.interval", "2s");
     }
 
     /** The topic has keys in both shards. */

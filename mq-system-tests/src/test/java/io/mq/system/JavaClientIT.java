@@ -1,8 +1,13 @@
 package io.mq.system;
 
+import static io.mq.system.NumberedMessages.POLL;
+import static io.mq.system.NumberedMessages.assertStoredInOrder;
+import static io.mq.system.NumberedMessages.read;
+import static io.mq.system.NumberedMessages.send;
+import static io.mq.system.NumberedMessages.texts;
+import static io.mq.system.Tail.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Compression;
 import io.mq.client.ConsumedMessage;
@@ -17,13 +22,10 @@ import io.mq.client.Published;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
 import io.mq.client.TopicSettings;
-import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,31 +33,17 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * mq's own Java client against the real server, which is killed, stopped and paused under it. A start takes longer than a
- * test, so they share a server as long as it lives; each has topics and groups of its own.
- */
-@SharesMachine
+/** mq's own Java client against the real server. {@link RestartIT} and {@link StopIT} interrupt the server under it. */
+@ExtendWith(SharedServer.class)
 class JavaClientIT {
 
-    private static final Duration POLL = Duration.ofMillis(200);
-    private static final int MESSAGES = 20_000;
-
-    @TempDir
-    private static Path directory;
-
-    private static ServerOptions options;
-    private static ServerProcess server;
+    private ServerProcess server;
 
     private MqClient client;
 
@@ -67,18 +55,9 @@ class JavaClientIT {
 
     private String group;
 
-    @BeforeAll
-    static void start() throws IOException {
-        // The port stays, so that the client finds the server again.
-        options = ServerOptions.in(directory).onOnePort();
-        server = ServerProcess.start(options);
-    }
-
     @BeforeEach
     void connect(TestInfo test) throws IOException {
-        if (!server.isAlive()) {
-            server = ServerProcess.start(options);
-        }
+        server = SharedServer.running();
         topic = test.getTestMethod().orElseThrow().getName();
         wide = topic + "-wide";
         group = topic + "-group";
@@ -91,89 +70,19 @@ class JavaClientIT {
         client.close();
     }
 
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
-
-    private static List<String> texts(int from, int to) {
-        return IntStream.range(from, to).mapToObj(i -> "message " + i).toList();
-    }
-
-    /** Sends all, a few at a time, so that the server is met in the middle of its work. */
-    private static List<CompletableFuture<Published>> send(Producer producer, int from, int to) {
-        return texts(from, to).stream()
-                .map(text -> producer.send(Message.of(text)))
-                .toList();
-    }
-
-    private static void assertStoredInOrder(List<CompletableFuture<Published>> sent, long firstOffset) {
-        for (int i = 0; i < sent.size(); i++) {
-            assertThat(sent.get(i).orTimeout(60, TimeUnit.SECONDS).join().offset())
-                    .as("offset of message %d", i)
-                    .isEqualTo(firstOffset + i);
-        }
-    }
-
-    private static List<String> read(Consumer consumer, int count) {
-        List<String> texts = new ArrayList<>();
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
-            consumer.poll(POLL).forEach(message -> texts.add(message.payloadText()));
-            return texts.size() >= count;
-        });
-        return texts;
-    }
-
-    @Test
-    void killedServerCostsNeitherALossNorADuplicateNorTheOrder() throws Exception {
-        try (Producer producer = client.producer(topic)) {
-            List<CompletableFuture<Published>> sent = new ArrayList<>(send(producer, 0, MESSAGES));
-            server.kill();
-            sent.addAll(send(producer, MESSAGES, 2 * MESSAGES));
-            server = ServerProcess.start(options);
-            assertStoredInOrder(sent, 0);
-        }
-        try (Consumer reader = client.consumer(ConsumerConfig.alone(topic).build())) {
-            assertThat(read(reader, 2 * MESSAGES)).isEqualTo(texts(0, 2 * MESSAGES));
-        }
-    }
-
-    @Test
-    void consumerGoesOnWithTheNextLifeOfTheServer() throws Exception {
-        try (Producer producer = client.producer(topic);
-                Consumer consumer = client.consumer(
-                        ConsumerConfig.group(group, topic).manualCommit().build())) {
-            assertStoredInOrder(send(producer, 0, 100), 0);
-            assertThat(read(consumer, 100)).isEqualTo(texts(0, 100));
-            consumer.commitSync();
-            server.kill();
-            server = ServerProcess.start(options);
-            assertStoredInOrder(send(producer, 100, 200), 100);
-            // What was committed is not sent again, and nothing is missing.
-            assertThat(read(consumer, 100)).isEqualTo(texts(100, 200));
-        }
-    }
-
     @Test
     void pausedServerIsWaitedFor() throws Exception {
         try (Producer producer = client.producer(topic)) {
             assertStoredInOrder(send(producer, 0, 10), 0);
             server.pause();
-            List<CompletableFuture<Published>> sent = send(producer, 10, 1000);
-            assertThat(sent.get(500).isDone()).isFalse();
-            server.resume();
-            assertStoredInOrder(sent, 10);
-        }
-    }
+            List<CompletableFuture<Published>> sent;
+            try {
+                sent = send(producer, 10, 1000);
+                assertThat(sent.get(500).isDone()).isFalse();
+            } finally {
+                server.resume();
+            }
 
-    @Test
-    void orderlyStopIsLikeAnyOtherInterruption() throws Exception {
-        try (Producer producer = client.producer(topic)) {
-            assertStoredInOrder(send(producer, 0, 10), 0);
-            server.terminate();
-            assertThat(server.awaitExit(Duration.ofSeconds(10))).contains(0);
-            List<CompletableFuture<Published>> sent = send(producer, 10, 20);
-            server = ServerProcess.start(options);
             assertStoredInOrder(sent, 10);
         }
     }
@@ -193,7 +102,7 @@ class JavaClientIT {
         }
         try (Consumer reader = client.consumer(ConsumerConfig.alone(wide).build())) {
             List<ConsumedMessage> messages = new ArrayList<>();
-            await().until(() -> messages.addAll(reader.poll(POLL)) && messages.size() >= 300);
+            soon().until(() -> messages.addAll(reader.poll(POLL)) && messages.size() >= 300);
             assertThat(messages).hasSize(300);
             assertThat(messages)
                     .extracting(message -> message.header("codec").orElseThrow())
@@ -225,7 +134,7 @@ class JavaClientIT {
             first.commitSync();
             try (Consumer second =
                     client.consumer(ConsumerConfig.group(group, wide).build())) {
-                await().until(() -> {
+                soon().until(() -> {
                     first.poll(POLL).forEach(message -> seen.add(message.payloadText()));
                     second.poll(POLL).forEach(message -> seen.add(message.payloadText()));
                     return first.assignment().size() == 2 && second.assignment().size() == 2;
@@ -234,7 +143,7 @@ class JavaClientIT {
                     var unused = producer.send(Message.of("message " + i).toPartition(i % 4));
                 }
                 producer.flush();
-                await().until(() -> {
+                soon().until(() -> {
                     first.poll(POLL).forEach(message -> seen.add(message.payloadText()));
                     second.poll(POLL).forEach(message -> seen.add(message.payloadText()));
                     return seen.size() >= 800;

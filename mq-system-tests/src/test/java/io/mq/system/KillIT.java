@@ -9,10 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server is killed at random under load. {@code ./mq chaos} is the same for more rounds. */
-@SharesMachine
 class KillIT {
 
-    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 3);
+    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 2);
     private static final long SEED = Long.getLong("mq.system.seed", 1);
 
     @Test

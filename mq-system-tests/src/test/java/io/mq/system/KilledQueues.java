@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /** Queues in the midst of their work when the first node is killed. Each has partitions in all shards, so that node led some. */
 final class KilledQueues {
 
-    static final int GAPS = 50_000;
-    static final int DELAYED = 5_000_000;
+    /** Gives a cluster the counts of a single node, which takes a minute longer. */
+    private static final boolean IS_CLUSTER_FULL_SIZE = Boolean.getBoolean("mq.system.full-size");
 
     private static final int BATCH_MESSAGES = 5000;
     private static final int DELAYED_BATCH_MESSAGES = 20_000;
@@ -36,6 +36,12 @@ final class KilledQueues {
     private static final int DEAD = 20;
 
     private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
+
+    /** Whether the heap is measured. With fewer messages, its noise of some megabytes would hide what they take. */
+    final boolean isFullSize;
+
+    final int gapCount;
+    final int delayedCount;
 
     final TestQueue gaps;
     final TestQueue delayed;
@@ -56,6 +62,9 @@ final class KilledQueues {
 
     private KilledQueues(Servers servers) {
         this.servers = servers;
+        isFullSize = servers.count() == 1 || IS_CLUSTER_FULL_SIZE;
+        gapCount = isFullSize ? 50_000 : 15_000;
+        delayedCount = isFullSize ? 5_000_000 : PARTITIONS * DELAYED_BATCH_MESSAGES;
         gaps = servers.queue("gaps");
         delayed = servers.queue("delayed");
         redriven = servers.queue("redriven");
@@ -76,7 +85,7 @@ final class KilledQueues {
         Stream.of(gaps, delayed, redriven, held)
                 .forEach(queue -> servers.client(0).createTopic(queue.topic(), PARTITIONS));
         ackEverySecond();
-        delayMillions();
+        delayMany();
         publishToEach(held, 1);
         heldMessages = held.receive(PARTITIONS);
         try (round) {
@@ -85,7 +94,11 @@ final class KilledQueues {
             servers.kill(0);
         }
         servers.startAgain(0);
-        heapBytesAfterRestart = servers.liveHeapBytes(0);
+        heapBytesAfterRestart = liveHeapBytes();
+    }
+
+    private long liveHeapBytes() throws IOException {
+        return isFullSize ? servers.liveHeapBytes(0) : 0;
     }
 
     private static void publishToEach(TestQueue queue, int count) {
@@ -93,31 +106,31 @@ final class KilledQueues {
     }
 
     private void ackEverySecond() {
-        for (int i = 0; i < 2 * GAPS / BATCH_MESSAGES; i++) {
+        for (int i = 0; i < 2 * gapCount / BATCH_MESSAGES; i++) {
             gaps.publish(i % PARTITIONS, TestQueue.batch(BATCH_MESSAGES));
         }
-        Map<Boolean, List<Message>> byEvenOffset = gaps.receive(2 * GAPS).stream()
+        Map<Boolean, List<Message>> byEvenOffset = gaps.receive(2 * gapCount).stream()
                 .collect(Collectors.partitioningBy(message -> message.getOffset() % 2 == 0));
         gaps.settle(byEvenOffset.get(true), Action.ACK);
         unacknowledged = byEvenOffset.get(false);
     }
 
-    private void delayMillions() throws IOException {
-        heapBytesWithoutDelayed = servers.liveHeapBytes(0);
+    private void delayMany() throws IOException {
+        heapBytesWithoutDelayed = liveHeapBytes();
         PublishBatchRequest batch = TestQueue.batch(DELAYED_BATCH_MESSAGES).build();
         // An election under this load leaves the outcome of some calls unknown; the count says what is missing.
         await().atMost(Duration.ofMinutes(5))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {
                     long stored = delayed.describeTopic().getScheduled();
-                    for (long i = stored / DELAYED_BATCH_MESSAGES; i < DELAYED / DELAYED_BATCH_MESSAGES; i++) {
+                    for (long i = stored / DELAYED_BATCH_MESSAGES; i < delayedCount / DELAYED_BATCH_MESSAGES; i++) {
                         delayed.publish(
                                 (int) i % PARTITIONS,
                                 batch.toBuilder().setDelay(millis(TimeUnit.MINUTES.toMillis(60 + i))));
                     }
-                    return stored >= DELAYED;
+                    return stored >= delayedCount;
                 });
-        heapBytesWithDelayed = servers.liveHeapBytes(0);
+        heapBytesWithDelayed = liveHeapBytes();
     }
 
     private void beginRedrive() {

@@ -10,7 +10,6 @@ import com.atlassian.oai.validator.model.SimpleResponse;
 import com.atlassian.oai.validator.report.LevelResolver;
 import com.atlassian.oai.validator.report.ValidationReport;
 import com.atlassian.oai.validator.report.ValidationReport.Level;
-import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import io.mq.system.rest.ApiClient;
 import io.mq.system.rest.ApiException;
@@ -39,24 +38,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What {@code /openapi} says is what the server does: each operation is called as it is described, and answers so. */
-@SharesMachine
+@ExtendWith(SharedServer.class)
 class OpenApiIT {
 
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain";
-
-    @TempDir
-    private static Path directory;
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static ServerProcess server;
@@ -68,7 +62,7 @@ class OpenApiIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = ServerProcess.start(ServerOptions.in(directory));
+        server = SharedServer.running();
         String text = HTTP.send(
                         HttpRequest.newBuilder(URI.create(server.httpUrl() + "/openapi"))
                                 .build(),
@@ -80,11 +74,6 @@ class OpenApiIT {
                         .withLevel("validation.request.parameter.query.unexpected", Level.ERROR)
                         .build())
                 .build();
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
     }
 
     private void call(int status, String method, String target) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import static io.mq.system.TestQueue.leased;
 import static io.mq.system.chaos.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.DeliveryState;
@@ -155,13 +156,13 @@ abstract class QueuesContract extends ConsumersContract {
 
     @Test
     @Order(AFTER_THE_KILL)
-    void nothingAcknowledgedReturnsFromFiftyThousandGapsWhenTheLeaderIsKilled() throws IOException {
+    void nothingAcknowledgedReturnsFromThousandsOfGapsWhenTheLeaderIsKilled() throws IOException {
         TestQueue gaps = killed().gaps;
 
         gaps.settle(killed.unacknowledged, Action.RELEASE);
 
-        assertThat(ids(gaps.work(KilledQueues.GAPS, Action.ACK))).isEqualTo(ids(killed.unacknowledged));
-        gaps.assertThrough(2L * KilledQueues.GAPS, 0);
+        assertThat(ids(gaps.work(killed.gapCount, Action.ACK))).isEqualTo(ids(killed.unacknowledged));
+        gaps.assertThrough(2L * killed.gapCount, 0);
     }
 
     @Test
@@ -213,21 +214,28 @@ abstract class QueuesContract extends ConsumersContract {
 
     @Test
     @Order(AFTER_THE_KILL)
-    void fiveMillionDelayedMessagesLeaveTheHeapFlatAndAreCountedAfterARestart() throws IOException {
+    void delayedMessagesAreCountedAfterARestart() throws IOException {
         TestQueue delayed = killed().delayed;
+
+        nodes().forEach(node -> assertThat(delayed.describeTopic())
+                .returns((long) killed.delayedCount, TopicDescription::getScheduled)
+                .returns(0L, TopicDescription::getMessages));
+    }
+
+    @Test
+    @Order(AFTER_THE_KILL)
+    void fiveMillionDelayedMessagesLeaveTheHeapFlat() throws IOException {
+        assumeTrue(killed().isFullSize, "a cluster gets that many with -Dmq.system.full-size=true");
         System.out.printf(
                 "live heap: %,d bytes before %,d delayed messages, %,d with them, %,d after the restart%n",
                 killed.heapBytesWithoutDelayed,
-                KilledQueues.DELAYED,
+                killed.delayedCount,
                 killed.heapBytesWithDelayed,
                 killed.heapBytesAfterRestart);
 
-        nodes().forEach(node -> assertThat(delayed.describeTopic())
-                .returns((long) KilledQueues.DELAYED, TopicDescription::getScheduled)
-                .returns(0L, TopicDescription::getMessages));
         assertThat(Math.max(killed.heapBytesWithDelayed, killed.heapBytesAfterRestart) - killed.heapBytesWithoutDelayed)
                 .as("less than one int for each message")
-                .isLessThan((long) Integer.BYTES * KilledQueues.DELAYED);
+                .isLessThan((long) Integer.BYTES * killed.delayedCount);
     }
 
     @Test

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the released versions had stored is all there, and what programs use of it is as it was. */
-@SharesMachine
 class ReleasedIT {
 
     @TempDir

@@ -14,7 +14,7 @@ import java.time.Duration;
 /** HTTP as any client speaks it. */
 final class RestClient implements Closeable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final String url;

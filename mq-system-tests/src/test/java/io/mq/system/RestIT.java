@@ -1,7 +1,8 @@
 package io.mq.system;
 
+import static io.mq.system.SharedServer.MESSAGE_BYTES_MAX;
+import static io.mq.system.Tail.soon;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
@@ -11,7 +12,6 @@ import io.mq.client.MqClient;
 import io.mq.client.Producer;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
-import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -22,41 +22,27 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The REST interface, from outside, on one server with small limits. */
-@SharesMachine
+/** The REST interface, from outside. */
+@ExtendWith(SharedServer.class)
 class RestIT {
-
-    private static final int MESSAGE_BYTES_MAX = 100_000;
-
-    @TempDir
-    private static Path directory;
 
     private static ServerProcess server;
     private static RestClient rest;
 
     @BeforeAll
     static void start() throws Exception {
-        server = ServerProcess.start(ServerOptions.in(directory)
-                .with("mq.limits.message-bytes-max", Integer.toString(MESSAGE_BYTES_MAX))
-                .with("mq.limits.topic-partitions-max", "16"));
+        server = SharedServer.running();
         rest = new RestClient(server.httpUrl());
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
     }
 
     @Test
@@ -125,7 +111,7 @@ class RestIT {
             assertThat(offsets(consumer, wanted.size())).isEqualTo(wanted);
         }
         rest.delete("/api/v1/topics/sifted");
-        await().until(() -> rest.delete("/api/v1/groups/sifted").statusCode() != 409);
+        soon().until(() -> rest.delete("/api/v1/groups/sifted").statusCode() != 409);
     }
 
     private static List<Long> offsets(Consumer consumer, int count) {

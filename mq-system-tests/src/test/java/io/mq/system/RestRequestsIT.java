@@ -2,8 +2,6 @@ package io.mq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
 import io.mq.web.RawHttp;
 import io.mq.web.RawHttp.Answer;
 import io.mq.web.RequestsContract;
@@ -11,38 +9,26 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole server keeps the contract of requests, also where its parts would answer before the resources do. */
-@SharesMachine
+@ExtendWith(SharedServer.class)
 class RestRequestsIT extends RequestsContract {
 
     private static final byte[] NO_BODY = {};
 
-    @TempDir
-    private static Path directory;
-
-    private ServerProcess process;
     private RawHttp http;
 
     @Override
     protected InetSocketAddress server() throws IOException {
-        process = ServerProcess.start(ServerOptions.in(directory).with("mq.limits.message-bytes-max", "100000"));
-        URI url = URI.create(process.httpUrl());
+        URI url = URI.create(SharedServer.running().httpUrl());
         InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
         http = new RawHttp(address);
         return address;
-    }
-
-    @AfterAll
-    void stop() {
-        process.close();
     }
 
     @ParameterizedTest

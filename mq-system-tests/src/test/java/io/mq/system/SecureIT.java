@@ -1,5 +1,6 @@
 package io.mq.system;
 
+import static io.mq.system.ClusterServers.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,15 +14,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.ListTopicsRequest;
-import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
-import io.mq.proto.StartPosition;
-import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.Login;
-import io.mq.system.process.Ports;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
@@ -36,8 +32,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -47,21 +41,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code mq secure}, and the servers that start in the directories afterwards. */
+/** {@code mq secure}, and the node that starts in the directory afterwards. */
 class SecureIT {
-
-    /** Servers that boot at once on two cores take half a minute each. */
-    private static final Duration SOON = Duration.ofSeconds(120);
 
     @TempDir
     private Path directory;
 
-    private static HttpResponse<String> get(ServerProcess server, Login login, String path) throws Exception {
+    static HttpResponse<String> get(ServerProcess server, Login login, String path) throws Exception {
         return login.http()
                 .send(login.request(URI.create(server.httpUrl() + path)).build(), BodyHandlers.ofString());
     }
 
-    private static Status.Code listTopics(ServerProcess server, Login login) {
+    static Status.Code listTopics(ServerProcess server, Login login) {
         ManagedChannel channel = login.channel(server.grpcAddress()).build();
         try {
             MessageQueueServiceGrpc.newBlockingStub(channel).listTopics(ListTopicsRequest.getDefaultInstance());
@@ -74,8 +65,7 @@ class SecureIT {
     }
 
     /** Has the administrator change something below {@code /api/v1/}. */
-    private static void change(ServerProcess server, Login login, String method, String path, String json)
-            throws Exception {
+    static void change(ServerProcess server, Login login, String method, String path, String json) throws Exception {
         HttpRequest request = login.request(URI.create(server.httpUrl() + "/api/v1/" + path))
                 .header("Content-Type", "application/json")
                 .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
@@ -96,9 +86,9 @@ class SecureIT {
     }
 
     @Test
-    @SharesMachine
-    void securedServerTakesNobodyButWhoShowsWhoTheyAre() throws Exception {
+    void usedDirectoryKeepsItsMessagesAndItsSecuredServerTakesNobodyButWhoShowsWhoTheyAre() throws Exception {
         SingleSignOn sso = new SingleSignOn();
+        useWithoutSecurity(ServerOptions.in(directory));
         ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
         Login administrator = SecuredDirectory.secure(options);
         Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
@@ -125,7 +115,9 @@ class SecureIT {
                 assertThat(reflect(server, administrator)).isEqualTo(Status.Code.OK);
                 assertThat(reflect(server, nobody)).isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
                 if (isFirst) {
-                    change(server, administrator, "POST", "topics", "{'name':'orders'}");
+                    assertThat(get(server, administrator, "/api/v1/topics/orders/partitions/0/messages/0")
+                                    .body())
+                            .isEqualTo("from before");
                     assertCertificateSignsIn(server, options, administrator);
                     assertJwtSignsIn(server, sso, administrator);
                 } else {
@@ -135,6 +127,19 @@ class SecureIT {
             }
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
+        }
+    }
+
+    /** Stores a message, and checks that a directory cannot be secured while a node uses it. */
+    private static void useWithoutSecurity(ServerOptions options) throws IOException {
+        try (ServerProcess open = ServerProcess.start(options);
+                TestClient client = new TestClient(open.grpcAddress())) {
+            client.createTopic("orders", 1);
+            client.publish("orders", "from before");
+
+            assertThatThrownBy(() -> SecuredDirectory.secure(options))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("is in use by another mq process");
         }
     }
 
@@ -262,151 +267,5 @@ class SecureIT {
                 .body();
         assertThat(table).contains("user or password is wrong", "user x??Forged: yes?");
         assertThat(table + server.errors()).doesNotContain("\nForged");
-    }
-
-    @Test
-    @SharesMachine
-    void usedDirectoryKeepsItsMessagesAndIsSecuredOnlyWhileNobodyUsesIt() throws Exception {
-        ServerOptions options = ServerOptions.in(directory);
-        try (ServerProcess open = ServerProcess.start(options);
-                TestClient client = new TestClient(open.grpcAddress())) {
-            client.createTopic("orders", 1);
-            client.publish("orders", "from before");
-            assertThatThrownBy(() -> SecuredDirectory.secure(options))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("is in use by another mq process");
-        }
-        Login administrator = SecuredDirectory.secure(options);
-        try (ServerProcess server = ServerProcess.start(options)) {
-            assertThat(get(server, administrator, "/api/v1/topics/orders/partitions/0/messages/0")
-                            .body())
-                    .isEqualTo("from before");
-        }
-    }
-
-    @Test
-    void nodesOfOneAuthorityAreAClusterWithOneAdministrator() throws Exception {
-        List<ServerOptions> options = cluster();
-        Path authority = directory.resolve("authority");
-        Login administrator = SecuredDirectory.secure(options.get(0), "--new-authority", authority.toString());
-        SecuredDirectory.secure(options.get(1), "--authority", authority.toString());
-        SecuredDirectory.secure(options.get(2), "--authority", authority.toString());
-        // The administrator comes as in the Kubernetes manifests: all nodes are given one file, which stays.
-        Path secret = Files.move(
-                options.get(0).dataDirectory().resolve("security/first-administrator.properties"),
-                directory.resolve("secret"));
-        options.replaceAll(each -> each.with("mq.access.first-administrator-file", secret.toString()));
-        List<ServerProcess> servers = new ArrayList<>();
-        try {
-            for (ServerOptions each : options) {
-                servers.add(ServerProcess.launch(each));
-            }
-            for (ServerProcess server : servers) {
-                server.awaitReady();
-                await().atMost(SOON).until(() -> listTopics(server, administrator) == Status.Code.OK);
-            }
-            ManagedChannel channel =
-                    administrator.channel(servers.get(1).grpcAddress()).build();
-            MessageQueueServiceGrpc.newBlockingStub(channel)
-                    .createTopic(
-                            CreateTopicRequest.newBuilder().setName("orders").build());
-            channel.shutdownNow();
-            for (ServerProcess server : servers) {
-                assertThat(get(server, administrator, "/api/v1/topics/orders").statusCode())
-                        .isEqualTo(200);
-            }
-            assertThat(secret).exists();
-            for (ServerProcess server : servers) {
-                assertAdministers(server, administrator);
-            }
-            assertNewPasswordEndsStreams(servers, administrator);
-        } finally {
-            servers.forEach(ServerProcess::kill);
-        }
-    }
-
-    /** A node that does not lead changes and lists users, too. */
-    private static void assertAdministers(ServerProcess server, Login login) throws Exception {
-        String name = "user" + server.pid();
-        HttpRequest create = login.request(URI.create(server.httpUrl() + "/api/v1/access/users"))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString("{\"name\":\"" + name + "\"}"))
-                .build();
-        assertThat(login.http().send(create, BodyHandlers.discarding()).statusCode())
-                .isEqualTo(201);
-        assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
-    }
-
-    /** There are streams through each node, of which two do not lead the topic's partition. */
-    private void assertNewPasswordEndsStreams(List<ServerProcess> servers, Login administrator) throws Exception {
-        List<TestClient> clients = new ArrayList<>();
-        try {
-            var alices = subscribeEverywhere(servers, administrator, "alice", clients);
-            var bobs = subscribeEverywhere(servers, administrator, "bob", clients);
-            TestClient publisher = new TestClient(
-                    administrator.channel(servers.get(0).grpcAddress()).build());
-            clients.add(publisher);
-            publisher.publish("orders", "before");
-            alices.forEach(tail -> tail.atLeast(1));
-            bobs.forEach(tail -> tail.atLeast(1));
-
-            for (ServerProcess server : servers) {
-                change(server, administrator, "PATCH", "access/users/alice", "{'password':'new'}");
-            }
-
-            assertThat(alices).extracting(tail -> tail.awaitEnd().getCode()).containsOnly(Status.Code.UNAUTHENTICATED);
-            publisher.publish("orders", "after");
-            bobs.forEach(tail -> tail.atLeast(2));
-            assertThat(alices).allSatisfy(tail -> assertThat(tail.atLeast(1)).hasSize(1));
-        } finally {
-            clients.forEach(TestClient::close);
-        }
-    }
-
-    /** As a new user; adds the clients to {@code clients}. */
-    private List<Tail<SubscribeRequest, Message>> subscribeEverywhere(
-            List<ServerProcess> servers, Login administrator, String user, List<TestClient> clients) throws Exception {
-        change(
-                servers.get(0),
-                administrator,
-                "POST",
-                "access/users",
-                "{'name':'%s','password':'old','roles':['consumer']}".formatted(user));
-        Path password = Files.writeString(directory.resolve(user), "old");
-        Login login = new Login(administrator.authorities(), Optional.of(user), Optional.of(password));
-        List<Tail<SubscribeRequest, Message>> tails = new ArrayList<>();
-        for (ServerProcess server : servers) {
-            await().atMost(SOON).until(() -> listTopics(server, login) == Status.Code.OK);
-            TestClient client =
-                    new TestClient(login.channel(server.grpcAddress()).build());
-            clients.add(client);
-            tails.add(Tail.subscribe(
-                    client,
-                    SubscribeRequest.newBuilder()
-                            .setTopic("orders")
-                            .setStart(StartPosition.newBuilder().setEarliest(true))));
-        }
-        return tails;
-    }
-
-    private List<ServerOptions> cluster() throws IOException {
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            ports.add(Ports.freeInARow(2));
-        }
-        String seeds =
-                String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
-        List<ServerOptions> options = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            options.add(ServerOptions.in(directory.resolve("n" + i))
-                    .withArguments(
-                            "--addr", "127.0.0.1:" + Ports.free(),
-                            "--http-addr", "127.0.0.1:" + Ports.free(),
-                            "--data-dir", "data",
-                            "--node-id", "n" + i,
-                            "--cluster-addr", "127.0.0.1:" + ports.get(i),
-                            "--cluster-seeds", seeds));
-        }
-        return options;
     }
 }

@@ -40,13 +40,7 @@ final class Servers implements AutoCloseable {
     static Servers cluster(Path directory, int shards) throws IOException {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
-            List<ServerProcess> launched = List.of(cluster.launch(0), cluster.launch(1), cluster.launch(2));
-            for (ServerProcess server : launched) {
-                ClusterServers.awaitMember(server);
-            }
-            Servers servers =
-                    new Servers(launched, List.of(cluster.options(0), cluster.options(1), cluster.options(2)), shards);
-            servers.order("upgrade");
+            Servers servers = joined(cluster, cluster.launch(0), shards);
             servers.order("nodes/n2/drain");
             servers.awaitBalance();
             return servers;
@@ -54,6 +48,31 @@ final class Servers implements AutoCloseable {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Three nodes with one shard. The first has been a single node, in the subdirectory {@code n0}. */
+    static Servers grown(Path directory) throws IOException {
+        ClusterServers cluster = new ClusterServers(directory);
+        try {
+            ServerProcess first = cluster.launch(0);
+            ClusterServers.awaitMember(first);
+            return joined(cluster, first, 1);
+        } catch (IOException | RuntimeException | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Launches the other two nodes, and waits until all three are members. */
+    private static Servers joined(ClusterServers cluster, ServerProcess first, int shards) throws IOException {
+        List<ServerProcess> launched = List.of(first, cluster.launch(1), cluster.launch(2));
+        for (ServerProcess server : launched) {
+            ClusterServers.awaitMember(server);
+        }
+        Servers servers =
+                new Servers(launched, List.of(cluster.options(0), cluster.options(1), cluster.options(2)), shards);
+        servers.order("upgrade");
+        return servers;
     }
 
     private void awaitBalance() {
@@ -87,7 +106,11 @@ final class Servers implements AutoCloseable {
     }
 
     RestClient rest(int node) {
-        return new RestClient(processes.get(node % count()).httpUrl());
+        return new RestClient(httpUrl(node));
+    }
+
+    String httpUrl(int node) {
+        return processes.get(node % count()).httpUrl();
     }
 
     MqClient javaClient(int node) {
@@ -107,7 +130,7 @@ final class Servers implements AutoCloseable {
     /** The collection may stop the node for long enough to cost it its shards, so this waits until it has them back. */
     long liveHeapBytes(int node) throws IOException {
         long bytes = processes.get(node).liveHeapBytes();
-        if (count() > 1) {
+        if (shards > 1) {
             awaitBalance();
         }
         return bytes;
@@ -118,7 +141,7 @@ final class Servers implements AutoCloseable {
         processes.set(node, ServerProcess.launch(options.get(node)));
         ClusterServers.awaitMember(processes.get(node));
         clients.set(node, new TestClient(grpcAddress(node))).close();
-        if (count() > 1) {
+        if (shards > 1) {
             awaitBalance();
         }
     }

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What keeps a node from starting is one line on the error output, an exit status of its own, and no change on disk. */
-@SharesMachine
 class StartIT {
 
     private static final int BAD_CONFIGURATION = 2;
@@ -115,12 +113,16 @@ class StartIT {
     }
 
     @Test
-    void aDamagedJournalIsRefusedWithItsPlace() throws Exception {
+    void aSecondServerOnTheDataDirectoryIsRefusedAndSoIsADamagedJournalWithItsPlace() throws Exception {
+        // A checkpoint would cover the damage.
+        options = options.with("mq.checkpoint.interval", "1h");
         try (ServerProcess server = ServerProcess.start(options);
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("damaged", 1);
+            assertSecondServerIsRefused();
             for (int i = 0; i < 10; i++) {
-                client.publish("damaged", "message " + i);
+                assertThat(client.publish("damaged", "message " + i).getOffset())
+                        .isEqualTo(i);
             }
             server.kill();
         }
@@ -133,24 +135,18 @@ class StartIT {
         assertRefused(options, CORRUPT_DATA, journal.getFileName() + "@");
     }
 
-    @Test
-    void aSecondServerOnTheSameDataDirectoryIsRefusedAndTheFirstGoesOn() throws Exception {
-        try (ServerProcess first = ServerProcess.start(options);
-                TestClient client = new TestClient(first.grpcAddress())) {
-            client.createTopic("mine", 1);
-            ServerProcess second = ServerProcess.launch(options);
+    private void assertSecondServerIsRefused() throws Exception {
+        ServerProcess second = ServerProcess.launch(options);
 
-            assertThat(second.awaitExit(Duration.ofSeconds(60))).contains(DATA_DIRECTORY_IN_USE);
-            assertThat(second.errors()).contains("is in use by another mq process");
-            assertThat(client.publish("mine", "still here").getOffset()).isZero();
-        }
+        assertThat(second.awaitExit(ClusterServers.SOON)).contains(DATA_DIRECTORY_IN_USE);
+        assertThat(second.errors()).contains("is in use by another mq process");
     }
 
     private void assertRefused(ServerOptions refused, int status, String text) throws Exception {
         Map<String, String> before = tree();
         ServerProcess server = ServerProcess.launch(refused);
 
-        assertThat(server.awaitExit(Duration.ofSeconds(60))).contains(status);
+        assertThat(server.awaitExit(ClusterServers.SOON)).contains(status);
         String lastLine = server.errors().lines().reduce("", (earlier, line) -> line);
         assertThat(lastLine).startsWith("mq: ").contains(text);
         assertThat(tree()).isEqualTo(before);

@@ -1,65 +1,170 @@
 package io.mq.system;
 
+import static io.mq.system.NumberedMessages.assertStoredInOrder;
+import static io.mq.system.NumberedMessages.send;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.mq.client.MqClient;
+import io.mq.client.Producer;
+import io.mq.client.ProducerConfig;
+import io.mq.client.Published;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.process.ServerOptions;
 import io.mq.system.process.ServerProcess;
-import java.nio.file.Path;
+import io.mq.web.RawHttp;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/** SIGTERM: what was begun is finished, subscribers are told, and the next start has nothing to make up for. */
-@SharesMachine
+/**
+ * SIGTERM: the node finishes what it has begun, tells its clients, and leaves nothing to recover. All tests share one stop and
+ * the start after it.
+ */
+@ExtendWith(SharedServer.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StopIT {
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int IN_FLIGHT = 200;
 
-    @TempDir
-    private Path directory;
+    private static final int NO_ANSWER = 0;
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
 
-    @Test
-    void whatIsInFlightIsAnsweredAndTheExitStatusIsZero() throws Exception {
-        ServerOptions options = ServerOptions.in(directory);
-        AtomicInteger acknowledged = new AtomicInteger();
-        Queue<Status> failures = new ConcurrentLinkedQueue<>();
-        CompletableFuture<Status> subscriptionEnd = new CompletableFuture<>();
-        try (ServerProcess server = ServerProcess.start(options);
-                TestClient client = new TestClient(server.grpcAddress())) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    private final AtomicInteger acknowledged = new AtomicInteger();
+    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Status> subscriptionEnd = new CompletableFuture<>();
+
+    private InetSocketAddress httpAddress;
+    private MqClient javaClient;
+    private Producer producer;
+    private List<CompletableFuture<Published>> sentWhileStopped;
+    private Set<Integer> statusesWhileStopping;
+    private Optional<Integer> exitStatus;
+    private String log;
+
+    /** Keeps one HTTP/2 connection, which it opened before the application was deployed. */
+    private RestClient rest;
+
+    @BeforeAll
+    void stopAndStart() throws Exception {
+        httpAddress = new InetSocketAddress("127.0.0.1", SharedServer.httpPort());
+        ServerProcess server = SharedServer.running();
+        int earlierLogLength = server.errors().length();
+        javaClient = MqClient.forTarget(server.grpcAddress()).build();
+        javaClient.admin().createTopic("java", 1).join();
+        producer = javaClient.producer(
+                ProducerConfig.builder("java").deliveryTimeout(TIMEOUT).build());
+        assertStoredInOrder(send(producer, 0, 10), 0);
+
+        stopUnderLoad(server);
+        sentWhileStopped = send(producer, 10, 20);
+        startUnderAnEarlyClient();
+        log = server.errors().substring(earlierLogLength);
+    }
+
+    private void stopUnderLoad(ServerProcess server) throws Exception {
+        try (TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
             client.publish("t", "first");
             client.async().subscribe(SubscribeRequest.newBuilder().setTopic("t").build(), new EndOf<>(subscriptionEnd));
             for (int i = 0; i < IN_FLIGHT; i++) {
                 client.async().publish(publish(i), new Counting(acknowledged, failures));
             }
-
             server.terminate();
-
-            assertThat(server.awaitExit(STOP_TIMEOUT)).contains(0);
-            assertThat(server.errors()).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable");
+            statusesWhileStopping = statusesUntil(NO_ANSWER);
+            exitStatus = server.awaitExit(TIMEOUT);
         }
-        Status end = subscriptionEnd.get(10, TimeUnit.SECONDS);
-        assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    }
+
+    private void startUnderAnEarlyClient() throws IOException {
+        ServerProcess server = SharedServer.launch();
+        rest = new RestClient("http://127.0.0.1:" + httpAddress.getPort());
+        await().atMost(TIMEOUT)
+                .pollInterval(PAUSE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> rest.get("/api/v1/health").statusCode() == OK);
+        server.awaitReady();
+    }
+
+    @AfterAll
+    void disconnect() {
+        producer.close();
+        javaClient.close();
+    }
+
+    /** A node that needs ten seconds to stop ends itself with another status. */
+    @Test
+    void nodeStopsInTimeAndWithoutComplaint() {
+        assertThat(exitStatus).contains(0);
+        assertThat(log).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable");
+    }
+
+    @Test
+    void whatIsInFlightIsAnsweredAndTheNextStartHasNothingToRecover() throws Exception {
+        assertThat(subscriptionEnd.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getCode())
+                .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(failures).allMatch(status -> status.getCode() == Status.Code.UNAVAILABLE);
         assertThat(acknowledged.get() + failures.size()).isEqualTo(IN_FLIGHT);
+        assertThat(rest.get("/api/v1/node").body()).contains("\"commands\":0");
+        assertThat(rest.get("/api/v1/topics/t").body()).contains("\"endOffset\":%d".formatted(1 + acknowledged.get()));
+    }
 
-        try (ServerProcess server = ServerProcess.start(options);
-                RestClient rest = new RestClient(server.httpUrl())) {
-            assertThat(rest.get("/api/v1/node").body()).contains("\"commands\":0");
-            assertThat(rest.get("/api/v1/topics/t").body())
-                    .contains("\"endOffset\":%d".formatted(1 + acknowledged.get()));
+    /** A client would believe a 404. */
+    @Test
+    void requestsToANodeThatStopsAreAnsweredByItOrByNobody() {
+        assertThat(statusesWhileStopping).isSubsetOf(NO_ANSWER, OK, UNAVAILABLE);
+    }
+
+    @Test
+    void connectionFromBeforeTheDeploymentIsServed() throws Exception {
+        assertThat(rest.json("POST", "/api/v1/topics", "{\"name\": \"early\"}").statusCode())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void javaProducerTreatsTheStopLikeAnyOtherInterruption() {
+        assertStoredInOrder(sentWhileStopped, 10);
+    }
+
+    private Set<Integer> statusesUntil(int last) {
+        Set<Integer> seen = new TreeSet<>();
+        await().atMost(TIMEOUT).pollInterval(PAUSE).until(() -> {
+            int status = status();
+            seen.add(status);
+            return status == last;
+        });
+        return seen;
+    }
+
+    private int status() {
+        try {
+            return new RawHttp(httpAddress)
+                    .send("GET", "/api/v1/topics", new byte[0])
+                    .status();
+        } catch (IOException e) {
+            return NO_ANSWER;
         }
     }
 

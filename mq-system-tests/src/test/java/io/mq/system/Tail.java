@@ -21,7 +21,7 @@ import org.awaitility.core.ConditionFactory;
 /** An open call that the server sends on: keeps what it is sent, and how it ends. */
 final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
 
-    static final Duration SOON = Duration.ofSeconds(30);
+    static final Duration SOON = Duration.ofSeconds(90);
 
     private final List<A> received = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Status> end = new CompletableFuture<>();

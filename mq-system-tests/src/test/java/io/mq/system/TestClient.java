@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** The generated stubs, and the calls that most tests begin with. */
 final class TestClient implements Closeable {
 
-    private static final int DEADLINE_SECONDS = 30;
+    private static final int DEADLINE_SECONDS = 90;
 
     private final ManagedChannel channel;
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** gRPC and REST with TLS, as curl, openssl and gRPC's own client find them. */
-@SharesMachine
 class TlsIT {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";

@@ -151,9 +151,10 @@ final class LogWorkload implements Workload {
         return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
     }
 
-    /** As {@link #ofACluster}, but the serial producers leave CPU time for a node that restarts. */
+    /** As {@link #ofACluster}, but the producers leave CPU time for a node that restarts. */
     static LogWorkload paced(long seed) {
-        return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(20)), CLUSTER_PACE, CLUSTER_PACE);
+        Pace bursts = new Pace(32, Duration.ofMillis(400));
+        return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(50)), bursts, bursts);
     }
 
     /**

@@ -1,51 +1,61 @@
 package io.mq.system.process;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.BitSet;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
-/** Ports of this machine. */
+/**
+ * Chooses TCP ports for servers that start later. A server listens only after its boot, and not between two runs, so a
+ * chosen port is reserved by binding the UDP port of the same number. Other processes that use this class see that, too.
+ */
 public final class Ports {
 
-    /** Below those that a system gives to outgoing connections, of which there are many and at any time. */
-    private static final int FIRST = 10_000;
+    /** Above the ports of the unit tests. */
+    private static final int FIRST = 30_001;
 
-    private static final int LAST = 32_000;
+    /** Below the ports that the system gives to outgoing connections. */
+    private static final int LAST = 32_760;
 
-    /** The ports of a cluster are all chosen before any node listens, so being free does not keep them apart. */
-    private static final BitSet CHOSEN = new BitSet();
+    /** More than all servers of a run need at one time, and few enough for several processes. The oldest is released. */
+    private static final int RESERVATIONS_MAX = 256;
+
+    private static final int ATTEMPTS_MAX = 10_000;
+
+    /** Guarded by the class. */
+    private static final Deque<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 
     private Ports() {}
 
-    /** One that nobody listens on, as yet. */
+    /** Reserves a port that nobody listens on. */
     public static int free() {
         return freeInARow(1);
     }
 
-    /** The first of so many in a row that nobody listens on, as yet. */
+    /** Reserves consecutive ports that nobody listens on, and returns the first. */
     public static synchronized int freeInARow(int count) {
-        // A long run must not use them up.
-        if (CHOSEN.cardinality() > (LAST - FIRST) / 2) {
-            CHOSEN.clear();
-        }
-        while (true) {
-            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            if (CHOSEN.get(first, first + count).isEmpty() && areFree(first, first + count)) {
-                CHOSEN.set(first, first + count);
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST - count);
+            if (IntStream.range(first, first + count).allMatch(Ports::tryReserve)) {
                 return first;
             }
         }
+        throw new IllegalStateException("no %d free ports in a row from %d to %d".formatted(count, FIRST, LAST));
     }
 
-    private static boolean areFree(int from, int to) {
-        for (int port = from; port < to; port++) {
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                socket.setReuseAddress(true);
-            } catch (IOException e) {
-                return false;
-            }
+    private static boolean tryReserve(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException e) {
+            return false;
+        }
+        if (RESERVATIONS.size() > RESERVATIONS_MAX) {
+            RESERVATIONS.remove().close();
         }
         return true;
     }

@@ -39,6 +39,14 @@ public record ServerOptions(
     /** Speed and memory are not at stake as a rule, and with these a start takes a third of the processors' time. */
     private static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
+            // Most methods of a boot run too few times to repay their compilation.
+            "-XX:Tier3InvocationThreshold=800",
+            "-XX:Tier3MinInvocationThreshold=400",
+            "-XX:Tier3CompileThreshold=4000",
+            "-XX:Tier3BackEdgeThreshold=10000",
+            // A boot defines far more symbols than the default table is made for.
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:SymbolTableSize=1048576",
             "-XX:InitialHeapSize=192m",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");

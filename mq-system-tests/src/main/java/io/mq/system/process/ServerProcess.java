@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class ServerProcess implements Closeable {
 
     /** Several servers that boot at once on two cores take half a minute each, and longer beside other work. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private static final String READY = " is ready after ";
 

@@ -12,7 +12,6 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.message.TopicConfig;
 import io.mq.ejb.startup.BrokerBean;
-import io.mq.system.SharesMachine;
 import jakarta.ejb.EJB;
 import jakarta.inject.Inject;
 import java.nio.ByteBuffer;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that run in the web application, beside the beans of mq, with the broker injected. */
 @ExtendWith(ArquillianExtension.class)
-@SharesMachine
 class InsideTheServerIT {
 
     @EJB(lookup = "java:app/mq-ejb/BrokerBean")

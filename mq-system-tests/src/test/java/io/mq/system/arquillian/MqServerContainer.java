@@ -26,6 +26,8 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     /** The server of the deployment that is being tested, for tests that use it from outside. */
     private static volatile ServerProcess current;
 
+    private static volatile ServerOptions options;
+
     private Path directory;
 
     /** There is nothing to configure. */
@@ -38,6 +40,12 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     /** The server that the running test's archive is deployed in. */
     public static ServerProcess server() {
         return current;
+    }
+
+    /** Sends the server kill -9, and starts it again with the same archive and data, on other ports. */
+    static void killAndRestart() throws IOException {
+        current.kill();
+        current = ServerProcess.start(options);
     }
 
     @Override
@@ -69,10 +77,11 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     public ProtocolMetaData deploy(Archive<?> archive) throws DeploymentException {
         Path ear = directory.resolve(archive.getName());
         archive.as(ZipExporter.class).exportTo(ear.toFile(), true);
+        options = ServerOptions.in(directory)
+                .with("mq.access.sign-in", "optional")
+                .with("io.mq.server.ear", ear.toAbsolutePath().toString());
         try {
-            current = ServerProcess.start(ServerOptions.in(directory)
-                    .with("mq.access.sign-in", "optional")
-                    .with("io.mq.server.ear", ear.toAbsolutePath().toString()));
+            current = ServerProcess.start(options);
         } catch (IOException e) {
             throw new DeploymentException("the server did not start", e);
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cli.TestShell;
 import io.mq.cli.shell.PrivateFiles;
-import io.mq.system.SharesMachine;
 import io.mq.system.process.Login;
 import io.mq.system.process.SecuredDirectory;
 import io.mq.system.process.ServerOptions;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line on one real node, which encrypts, and serves with TLS and sign-in as well as without. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@SharesMachine
 class CommandLineIT {
 
     private static ServerProcess node;

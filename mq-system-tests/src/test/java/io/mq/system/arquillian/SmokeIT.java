@@ -3,19 +3,28 @@ package io.mq.system.arquillian;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DeliveryState;
 import io.mq.proto.DescribeCallerRequest;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.Settlement;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.SharesMachine;
+import io.mq.proto.TopicSummary;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +32,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
 import org.jboss.arquillian.junit5.ArquillianExtension;
@@ -35,11 +45,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests that use the deployed application as its clients do: over gRPC and HTTP. */
+/** Uses the deployed EAR as its clients do, over gRPC and HTTP. This is the only system test of {@code ./mq test}. */
 @ExtendWith(ArquillianExtension.class)
-@SharesMachine
 @RunAsClient
-class FromOutsideIT {
+class SmokeIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -85,6 +94,71 @@ class FromOutsideIT {
         assertThat(message.getHeadersOrThrow("colour")).isEqualTo("grün");
         assertThat(fetched.statusCode()).isEqualTo(200);
         assertThat(fetched.body()).contains("\"payload\":\"hello\"", "\"colour\":\"grün\"");
+    }
+
+    @Test
+    void messagesCommitsAndAcksSurviveAKill() throws IOException {
+        mq.createTopic(CreateTopicRequest.newBuilder().setName("orders").build());
+        for (String payload : List.of("first", "second")) {
+            mq.publish(PublishRequest.newBuilder()
+                    .setTopic("orders")
+                    .setPayload(ByteString.copyFromUtf8(payload))
+                    .build());
+        }
+        assertThat(nextForReaders()).isEqualTo("first");
+        mq.commitOffset(CommitOffsetRequest.newBuilder()
+                .setTopic("orders")
+                .setConsumerGroup("readers")
+                .setOffset(1)
+                .build());
+        assertThat(workOnNext()).isEqualTo("first");
+
+        MqServerContainer.killAndRestart();
+        disconnect();
+        connect();
+
+        assertThat(mq.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList())
+                .extracting(TopicSummary::getName)
+                .contains("orders");
+        assertThat(nextForReaders()).isEqualTo("second");
+        assertThat(workOnNext()).isEqualTo("second");
+        assertThat(mq.describeConsumerGroup(DescribeConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("workers")
+                                .build())
+                        .getQueues(0)
+                        .getAcknowledged())
+                .isEqualTo(2);
+    }
+
+    /** Subscribes in a log group, and returns the first payload. */
+    private String nextForReaders() {
+        return mq.subscribe(SubscribeRequest.newBuilder()
+                        .setTopic("orders")
+                        .setConsumerGroup("readers")
+                        .build())
+                .next()
+                .getPayload()
+                .toStringUtf8();
+    }
+
+    /** Receives one message in a queue group, acks it, and returns its payload. */
+    private String workOnNext() {
+        Message message = mq.receive(ReceiveRequest.newBuilder()
+                        .setTopic("orders")
+                        .setConsumerGroup("workers")
+                        .setConsumerId("worker")
+                        .setMessagesMax(1)
+                        .setWait(Duration.newBuilder().setSeconds(20))
+                        .build())
+                .getMessages(0);
+        SettleRequest ack = SettleRequest.newBuilder()
+                .setTopic("orders")
+                .setConsumerGroup("workers")
+                .addSettlements(
+                        Settlement.newBuilder().setToken(message.getToken()).setAction(Settlement.Action.ACK))
+                .build();
+        assertThat(mq.settle(ack).getResults(0).getState()).isEqualTo(DeliveryState.DONE);
+        return message.getPayload().toStringUtf8();
     }
 
     @Test

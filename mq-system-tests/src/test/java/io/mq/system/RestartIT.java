@@ -1,0 +1,207 @@
+package io.mq.system;
+
+import static io.mq.system.NumberedMessages.assertStoredInOrder;
+import static io.mq.system.NumberedMessages.read;
+import static io.mq.system.NumberedMessages.send;
+import static io.mq.system.NumberedMessages.texts;
+import static io.mq.system.Tail.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.mq.client.Consumer;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqClient;
+import io.mq.client.Producer;
+import io.mq.client.ProducerConfig;
+import io.mq.client.Published;
+import io.mq.proto.FetchOffsetsRequest;
+import io.mq.proto.GroupPartition;
+import io.mq.proto.Message;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.StartPosition;
+import io.mq.proto.SubscribeRequest;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Clients are in the middle of their work when the server gets kill -9. All tests share that one kill and the restart after it. */
+@ExtendWith(SharedServer.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RestartIT {
+
+    private static final int MESSAGES = 20_000;
+
+    /** Longer than a boot on a loaded machine. */
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(10);
+
+    private final List<CompletableFuture<Published>> sentAroundTheKill = new ArrayList<>();
+
+    private MqClient client;
+    private TestClient calls;
+    private Producer busyProducer;
+    private Producer idleProducer;
+    private Consumer consumer;
+
+    /** Takes so many messages and no more. */
+    private static final class Member implements ClientResponseObserver<SubscribeRequest, Message> {
+
+        private final int messagesMax;
+        private final List<String> payloads = new CopyOnWriteArrayList<>();
+
+        Member(int messagesMax) {
+            this.messagesMax = messagesMax;
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<SubscribeRequest> call) {
+            call.disableAutoRequestWithInitial(messagesMax);
+        }
+
+        @Override
+        public void onNext(Message message) {
+            payloads.add(message.getPayload().toStringUtf8());
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    private static Member join(TestClient client, String consumerId, int messagesMax) {
+        Member member = new Member(messagesMax);
+        client.async()
+                .subscribe(
+                        SubscribeRequest.newBuilder()
+                                .setTopic("t")
+                                .setConsumerGroup("g")
+                                .setConsumerId(consumerId)
+                                .setStart(StartPosition.newBuilder().setLatest(true))
+                                .build(),
+                        member);
+        soon().ignoreExceptions()
+                .until(() -> client
+                        .calls()
+                        .fetchOffsets(FetchOffsetsRequest.newBuilder()
+                                .setTopic("t")
+                                .setConsumerGroup("g")
+                                .build())
+                        .getPartitionsList()
+                        .stream()
+                        .allMatch(GroupPartition::hasPosition));
+        return member;
+    }
+
+    private static void publish(TestClient client, int partition, String payload) {
+        var unused = client.calls()
+                .publish(PublishRequest.newBuilder()
+                        .setTopic("t")
+                        .setPartition(partition)
+                        .setPayload(ByteString.copyFromUtf8(payload))
+                        .build());
+    }
+
+    @BeforeAll
+    void killAndRestart() throws IOException {
+        ServerProcess server = SharedServer.running();
+        client = MqClient.forTarget(server.grpcAddress()).build();
+        try (TestClient before = new TestClient(server.grpcAddress())) {
+            before.createTopic("kept", 1);
+            assertThat(before.publish("kept", "first").getOffset()).isZero();
+            client.admin()
+                    .createTopic(CompressedBatchesIT.TOPIC, 1, CompressedBatchesIT.VALIDATED)
+                    .join();
+            CompressedBatchesIT.assertRefused(client, before);
+            consumeAndCommit();
+            before.createTopic("busy", 1);
+            busyProducer = client.producer(ProducerConfig.builder("busy")
+                    .deliveryTimeout(DELIVERY_TIMEOUT)
+                    .build());
+            joinWithoutCommitting(before);
+
+            sentAroundTheKill.addAll(send(busyProducer, 0, MESSAGES));
+            server.kill();
+            sentAroundTheKill.addAll(send(busyProducer, MESSAGES, 2 * MESSAGES));
+        }
+        calls = new TestClient(SharedServer.running().grpcAddress());
+    }
+
+    private void consumeAndCommit() {
+        client.admin().createTopic("consumed", 1).join();
+        idleProducer = client.producer("consumed");
+        consumer = client.consumer(
+                ConsumerConfig.group("readers", "consumed").manualCommit().build());
+        assertStoredInOrder(send(idleProducer, 0, 100), 0);
+        assertThat(read(consumer, 100)).isEqualTo(texts(0, 100));
+        consumer.commitSync();
+    }
+
+    private static void joinWithoutCommitting(TestClient client) {
+        client.createTopic("t", 2);
+        publish(client, 0, "old");
+        Member first = join(client, "a", 1);
+        publish(client, 0, "m0");
+        publish(client, 1, "m1");
+        soon().until(() -> first.payloads.size() == 1);
+    }
+
+    @AfterAll
+    void disconnect() {
+        consumer.close();
+        idleProducer.close();
+        busyProducer.close();
+        client.close();
+        calls.close();
+    }
+
+    @Test
+    void javaProducerLosesDuplicatesAndReordersNothing() {
+        assertStoredInOrder(sentAroundTheKill, 0);
+        try (Consumer reader = client.consumer(ConsumerConfig.alone("busy").build())) {
+            assertThat(read(reader, 2 * MESSAGES)).isEqualTo(texts(0, 2 * MESSAGES));
+        }
+    }
+
+    @Test
+    void javaConsumerContinuesAfterItsCommit() {
+        assertStoredInOrder(send(idleProducer, 100, 200), 100);
+
+        assertThat(read(consumer, 100)).isEqualTo(texts(100, 200));
+    }
+
+    @Test
+    void groupThatHasCommittedNothingMissesNothing() {
+        Member next = join(calls, "b", Integer.MAX_VALUE);
+
+        soon().untilAsserted(() -> assertThat(next.payloads).containsExactlyInAnyOrder("m0", "m1"));
+    }
+
+    @Test
+    void topicStillRefusesBatchesThatAreNotCompressedAsTheyClaim() {
+        assertThat(client.admin()
+                        .describeTopic(CompressedBatchesIT.TOPIC)
+                        .join()
+                        .settings())
+                .isEqualTo(CompressedBatchesIT.VALIDATED);
+        CompressedBatchesIT.assertRefused(client, calls);
+    }
+
+    /** {@link SharedServer} names its data directory in an awkward configuration file. */
+    @Test
+    void launcherAndApplicationFindTheSameDataDirectoryWhateverItIsCalled() {
+        assertThat(calls.publish("kept", "second").getOffset()).isEqualTo(1);
+        assertThat(SharedServer.options().dataDirectory()).doesNotExist();
+    }
+}

@@ -1,0 +1,119 @@
+package io.mq.system;
+
+import static io.mq.system.Tail.soon;
+
+import io.grpc.StatusRuntimeException;
+import io.mq.proto.DeleteConsumerGroupRequest;
+import io.mq.proto.DeleteTopicRequest;
+import io.mq.proto.ListConsumerGroupsRequest;
+import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.TopicSummary;
+import io.mq.system.process.Ports;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A single node that the test classes of one JVM use one after the other, because a boot takes longer than most classes. Each
+ * class finds it running, without topics and groups. A test may stop or kill it; it restarts with the same data and ports.
+ *
+ * <p>Its log is {@code server.err} in a directory {@code target/shared-server…}.
+ */
+final class SharedServer implements BeforeAllCallback, AfterAllCallback {
+
+    static final int MESSAGE_BYTES_MAX = 100_000;
+
+    /**
+     * Awkward on purpose, like files that people write: UTF-16, CRLF, quotes, a variable, and a name that needs escaping in
+     * a URL. {@link RestartIT} checks that the node follows it.
+     */
+    private static final String CONFIGURATION = "\uFEFFmq.data-dir = \"${PLACE}/Größe & mehr %20\"\r\n";
+
+    private static ServerOptions options;
+    private static int httpPort;
+    private static ServerProcess process;
+
+    /** Starts the node unless it runs. */
+    static ServerProcess running() throws IOException {
+        if (process == null || !process.isAlive()) {
+            launch();
+        }
+        process.awaitReady();
+        return process;
+    }
+
+    /** Launches the node, which must have ended, without waiting for it. */
+    static ServerProcess launch() throws IOException {
+        process = ServerProcess.launch(options);
+        return process;
+    }
+
+    static ServerOptions options() {
+        return options;
+    }
+
+    static int httpPort() {
+        return httpPort;
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+        if (options == null) {
+            configure(Files.createTempDirectory(Path.of("target"), "shared-server")
+                    .toAbsolutePath());
+            // JUnit closes what is in this store after the last class.
+            AutoCloseable killer = () -> process.kill();
+            context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(SharedServer.class, killer);
+        }
+        running();
+    }
+
+    private static void configure(Path directory) throws IOException {
+        Files.writeString(directory.resolve("mq.properties"), CONFIGURATION, StandardCharsets.UTF_16LE);
+        httpPort = Ports.free();
+        options = ServerOptions.in(directory)
+                .withArguments(
+                        "--addr", "127.0.0.1:" + Ports.free(),
+                        "--http-addr", "127.0.0.1:" + httpPort,
+                        "--config", "mq.properties")
+                .launchedBy(List.of("env", "LC_ALL=C.UTF-8", "PLACE=" + directory, "MQ_DATA_DIR="))
+                .with("mq.limits.message-bytes-max", Integer.toString(MESSAGE_BYTES_MAX));
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws IOException {
+        try (TestClient client = new TestClient(running().grpcAddress())) {
+            // A group cannot be deleted until the node has noticed that its members are gone.
+            soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
+                deleteTopicsAndGroups(client);
+                return true;
+            });
+        }
+    }
+
+    private static void deleteTopicsAndGroups(TestClient client) {
+        for (TopicSummary topic : client.calls()
+                .listTopics(ListTopicsRequest.getDefaultInstance())
+                .getTopicsList()) {
+            client.calls()
+                    .deleteTopic(DeleteTopicRequest.newBuilder()
+                            .setName(topic.getName())
+                            .build());
+        }
+        for (String group : client.calls()
+                .listConsumerGroups(ListConsumerGroupsRequest.getDefaultInstance())
+                .getConsumerGroupsList()) {
+            client.calls()
+                    .deleteConsumerGroup(DeleteConsumerGroupRequest.newBuilder()
+                            .setConsumerGroup(group)
+                            .build());
+        }
+    }
+}
