@@ -147,6 +147,8 @@ class LauncherIT {
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("PATH=$HOME/bin ./mq test");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).doesNotContain("Building");
+        shell.run("PATH=$HOME/bin ./mq test -pl mq-core");
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("touch -t 201901010000 target/built-tests");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
     }
