@@ -3,55 +3,60 @@ package io.mq.ejb;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports for nodes that listen on the loopback interface. */
+/**
+ * Ports for nodes that listen on the loopback interface. A port is unbound between its choice and the node's start, and while the
+ * node restarts. So each process reserves a range by listening on its first port, and gives out the others in turn.
+ */
 public final class LoopbackPorts {
 
-    /** For each of the processes that run tests at the same time, six at the most: what one is given, another is not. */
-    private static final int RANGE = 4_000;
+    /** The ranges lie below mq's default ports, those of the system tests, and those of outgoing connections. */
+    private static final int FROM = 2_000;
 
-    /** All are below those that a system gives to outgoing connections, of which there are many and at any time. */
-    private static final int FIRST = 2_000 + Integer.parseInt(System.getProperty("mq.test.fork", "1")) * RANGE;
+    private static final int TO = 7_000;
+    private static final int RANGE = 500;
 
-    /** So many that were given before are not given again: whoever has them may be about to listen. */
-    private static final int REMEMBERED = 1_000;
+    /** Open until the process ends. */
+    private static final ServerSocket RESERVATION = reserveRange();
 
-    /** Guarded by itself. */
-    private static final Deque<Integer> GIVEN = new ArrayDeque<>();
+    /** Guarded by the class. */
+    private static int lastOffset;
 
     private LoopbackPorts() {}
 
-    /** The first of two in a row that nobody listens at: a node has the next for its log. */
-    public static int free() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, FIRST + RANGE);
-            if (isFree(port) && isFree(port + 1) && isNotGiven(port)) {
+    /** Returns the first of two consecutive free ports: a node uses the second for its Raft log. */
+    public static synchronized int free() {
+        for (int tried = 0; tried < RANGE / 2; tried++) {
+            lastOffset = lastOffset % (RANGE - 2) + 2;
+            int port = RESERVATION.getLocalPort() + lastOffset;
+            if (isFree(port) && isFree(port + 1)) {
                 return port;
             }
         }
+        throw new IllegalStateException("the %d ports from %d are in use".formatted(RANGE, RESERVATION.getLocalPort()));
     }
 
-    private static boolean isNotGiven(int port) {
-        synchronized (GIVEN) {
-            if (GIVEN.stream().anyMatch(given -> Math.abs(given - port) < 2)) {
-                return false;
+    private static ServerSocket reserveRange() {
+        IOException taken = null;
+        for (int first = FROM; first < TO; first += RANGE) {
+            try {
+                return listen(first);
+            } catch (IOException e) {
+                taken = e;
             }
-            GIVEN.add(port);
-            if (GIVEN.size() > REMEMBERED) {
-                GIVEN.remove();
-            }
-            return true;
         }
+        throw new IllegalStateException("all port ranges from %d to %d are reserved".formatted(FROM, TO), taken);
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket socket = listen(port)) {
             return socket.isBound();
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }

@@ -49,7 +49,7 @@ class AuditFileTest {
         }
         long bytes = 0;
         try (Stream<Path> files = Files.list(root)) {
-            for (Path file : (List<Path>) files.toList()) {
+            for (Path file : files.toList()) {
                 bytes += Files.size(file);
             }
         }

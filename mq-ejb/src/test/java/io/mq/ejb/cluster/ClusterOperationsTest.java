@@ -28,11 +28,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -40,9 +42,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three whole brokers, and what an operator sees of them and has them do. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterOperationsTest {
 
     private static final Path METRICS_PAGE = Path.of("..", "docs", "reference", "metrics.md");
@@ -73,6 +78,15 @@ class ClusterOperationsTest {
     private static ClusterDescription done(CompletableFuture<ClusterDescription> operation) {
         assertThat(operation).succeedsWithin(SOON);
         return operation.join();
+    }
+
+    /** A leadership transfer has a second. Where a busy machine exceeds that, the error tells the operator to ask again. */
+    private static ClusterDescription doneWithTransfer(Supplier<CompletableFuture<ClusterDescription>> operation) {
+        return await().atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(3))
+                .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("TIMED_OUT(1s)"))
+                .until(() -> operation.get().join(), Objects::nonNull);
     }
 
     private static BrokerException refusal(CompletableFuture<ClusterDescription> operation) {
@@ -134,7 +148,8 @@ class ClusterOperationsTest {
         String next = leader(drained);
         assertThat(refusal(at(next).transfer("0", leader)).reason()).isEqualTo(Reason.NODE_NOT_READY);
         assertThat(done(at(next).resume(leader)).nodes()).noneMatch(ClusterDescription.Node::isDraining);
-        assertThat(leader(done(at(next).transfer("0", leader)))).isEqualTo(leader);
+        assertThat(leader(doneWithTransfer(() -> at(next).transfer("0", leader))))
+                .isEqualTo(leader);
         cluster.publish("after");
     }
 
@@ -155,7 +170,10 @@ class ClusterOperationsTest {
     void removedNodesAreOutForGoodAndComeBackWithEmptyHands() throws IOException {
         cluster.publish("before");
         String removed = leader();
-        assertThat(replicas(done(at(follower()).remove(removed)))).hasSize(2).doesNotContain(removed);
+        String asked = follower();
+        assertThat(replicas(doneWithTransfer(() -> at(asked).remove(removed))))
+                .hasSize(2)
+                .doesNotContain(removed);
         awaitRemoved(removed);
         cluster.stop(removed);
         cluster.start(removed, directory.resolve(removed));

@@ -9,12 +9,10 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose disk has damaged what it had stored, while the others have it as it was. */
-@Tag("slow")
 class DamagedMessagesTest {
 
     @TempDir

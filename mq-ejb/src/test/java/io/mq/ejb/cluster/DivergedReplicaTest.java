@@ -76,9 +76,7 @@ class DivergedReplicaTest {
                             .map(node -> figures(cluster, node))
                             .anyMatch(shard -> shard.role() == Role.LEADER && shard.term() > term));
 
-            for (String node : NODES) {
-                cluster.stop(node);
-            }
+            cluster.stopAll();
             cluster.start("n3", directory.resolve("n3"));
             awaitBarred(cluster, problem);
         }

@@ -24,11 +24,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a group begins is known to the node that takes it over, in one shard and in several. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class GroupStartTest {
 
     private static final Duration SOON = LocalCluster.SOON;

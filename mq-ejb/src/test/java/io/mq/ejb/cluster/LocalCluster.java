@@ -14,8 +14,9 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
+import io.mq.ejb.InParallel;
 import io.mq.ejb.LoopbackPorts;
-import io.mq.ejb.derby.DerbyCheckpointStore;
+import io.mq.ejb.derby.TemplateCheckpointStore;
 import io.mq.ejb.upkeep.BrokerMetrics;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,7 +33,8 @@ import java.util.TreeMap;
 /** Whole brokers in one process, each with its own files, that find each other over a {@link LocalNetwork}. */
 final class LocalCluster implements Closeable {
 
-    static final Duration SOON = Duration.ofSeconds(40);
+    /** When a test gives up. In a new JVM on a loaded host, four clusters that form at once have taken 40 s. */
+    static final Duration SOON = Duration.ofMinutes(2);
 
     private static final long SNAPSHOT_BYTES_PER_SECOND = 100 << 20;
 
@@ -112,7 +114,7 @@ final class LocalCluster implements Closeable {
                 real.newNodeId(),
                 real.listener(),
                 real.leadership());
-        Broker broker = Broker.open(config(data, moreSettings), platform, DerbyCheckpointStore::open, seat);
+        Broker broker = Broker.open(config(data, moreSettings), platform, TemplateCheckpointStore::new, seat);
         metrics.addStatusOf(broker);
         running.put(nodeId, new Node(seat, broker, metrics));
     }
@@ -131,13 +133,16 @@ final class LocalCluster implements Closeable {
     /** Has a node that belongs to no cluster store messages, and stops it. */
     static void storeAlone(Path data, List<String> payloads) throws IOException {
         try (Broker broker = Broker.open(
-                config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), DerbyCheckpointStore::open)) {
+                config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), TemplateCheckpointStore::new)) {
             payloads.forEach(payload -> publish(broker, payload));
         }
     }
 
     void stop(String nodeId) throws IOException {
-        Node node = running.remove(nodeId);
+        stop(running.remove(nodeId));
+    }
+
+    private static void stop(Node node) throws IOException {
         node.broker.close();
         node.seat.close();
     }
@@ -195,11 +200,16 @@ final class LocalCluster implements Closeable {
                 .join();
     }
 
+    /** Stops all nodes at once: Ratis takes up to a second for each log, and three for each connection to a running node. */
+    void stopAll() {
+        List<Node> nodes = List.copyOf(running.values());
+        running.clear();
+        InParallel.forEach(nodes, LocalCluster::stop);
+    }
+
     @Override
     public void close() throws IOException {
-        for (String nodeId : List.copyOf(running.keySet())) {
-            stop(nodeId);
-        }
+        stopAll();
         network.close();
     }
 }

@@ -20,8 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A node whose Raft log works, while applying an entry hangs or fails on its disk. */
+@Execution(ExecutionMode.CONCURRENT)
 class StalledReplicaTest {
 
     @TempDir

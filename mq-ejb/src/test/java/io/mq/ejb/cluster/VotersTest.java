@@ -24,9 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Five whole brokers, of which three vote in each of two shards. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class VotersTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A process that uses a store and stops from one moment to the next, as after kill -9. */
@@ -42,6 +43,7 @@ final class ChildProcess {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xshare:auto",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         ChildProcess.class.getName(),
@@ -106,14 +108,7 @@ final class ChildProcess {
     }
 
     private static void haltAfter(int millis) {
-        Thread killer = new Thread(() -> {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-            while (System.nanoTime() < end) {
-                Thread.onSpinWait();
-            }
-            Runtime.getRuntime().halt(0);
-        });
-        killer.setDaemon(true);
-        killer.start();
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> Runtime.getRuntime().halt(0));
     }
 }

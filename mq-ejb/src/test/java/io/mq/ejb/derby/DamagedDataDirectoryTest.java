@@ -32,12 +32,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real data directory whose database is damaged or moved aside: the start and {@code mq inspect} say so. */
+@Tag("slow")
 class DamagedDataDirectoryTest {
 
     private static final String TOPIC = "precious";

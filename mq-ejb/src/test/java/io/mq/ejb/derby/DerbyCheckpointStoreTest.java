@@ -44,7 +44,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
 
     @Override
     protected CheckpointStore open(Path directory) throws IOException {
-        return DerbyCheckpointStore.open(directory);
+        return new TemplateCheckpointStore(directory);
     }
 
     /** Offsets are written last, so everything else of the save has been sent to Derby by then. */

@@ -3,6 +3,7 @@ package io.mq.ejb.derby;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.batch.Seeds;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
@@ -21,7 +22,6 @@ import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.derby.jdbc.EmbeddedDataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,15 +91,13 @@ class DerbyCrashTest {
 
     @Test
     void storeOpensWheneverTheProcessThatCreatedItWasKilled() throws Exception {
-        long seed = System.nanoTime();
-        Random random = new Random(seed);
-        for (int round = 0; round < 4; round++) {
-            directory = temporary.resolve("checkpoint-" + round);
+        Seeds.forEach(4, random -> {
+            directory = Files.createTempDirectory(temporary, "round").resolve("checkpoint");
             int millis = 200 + random.nextInt(1000);
             ChildProcess.run(Act.OPEN, directory, working, millis);
 
-            assertThat(loaded()).as("killed after %d ms, seed %d", millis, seed).isEqualTo(StateImage.EMPTY);
-        }
+            assertThat(loaded()).as("killed after %d ms", millis).isEqualTo(StateImage.EMPTY);
+        });
     }
 
     @Test

@@ -32,9 +32,12 @@ import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What the shipped stack is to do beyond what JGroups does by default. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ChannelStackTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -25,11 +25,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With certificates, nobody comes into the view who has none of the nodes' authority. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ChannelTlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -44,9 +44,12 @@ import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes find each other, say what they are, answer each other, and notice who is gone. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class JGroupsPeersTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -39,6 +39,7 @@ import org.jose4j.keys.HmacKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,11 +219,12 @@ class JwtUsersTest {
     }
 
     @Test
+    @Tag("slow")
     void stalledOrOversizedResponseDoesNotEndTheRefresh() throws Exception {
         try (MockProvider provider = new MockProvider(file)) {
             use(provider.uri(), "roles");
             String token = token(ec, claims -> {});
-            var neverResumed = provider.stall();
+            var unused = provider.stall();
             assertThat(refusalOf(token).reason()).isEqualTo(Reason.BROKER_BUSY);
             assertThat(users.problems()).singleElement().asString().contains("no complete response");
 

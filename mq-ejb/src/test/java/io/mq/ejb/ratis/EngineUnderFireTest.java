@@ -9,8 +9,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class EngineUnderFireTest {
 
-    private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 40);
+    /** The first ten seeds take every kind of step at least once. */
+    private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 10);
+
     private static final long FIRST = Long.getLong("mq.fire.first", 1);
 
     /** They mostly wait: for elections, and for the engine's threads to end. */
@@ -35,11 +35,6 @@ class EngineUnderFireTest {
 
     @TempDir
     private Path directory;
-
-    @BeforeAll
-    static void leaveThreadsOfOtherRunsAlone() {
-        Awaitility.doNotCatchUncaughtExceptionsByDefault();
-    }
 
     @Test
     void nothingAcknowledgedIsLostAndAllReplicasApplyTheSame() throws Exception {

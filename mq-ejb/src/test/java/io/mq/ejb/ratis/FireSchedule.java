@@ -139,6 +139,7 @@ final class FireSchedule {
         TimeUnit.MILLISECONDS.sleep(millis);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not on the class path.
     private void note(String what, Object... which) {
         steps.add("%5d ms  %s"
                 .formatted(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), what.formatted(which)));

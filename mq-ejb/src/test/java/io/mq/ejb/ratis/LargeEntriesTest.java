@@ -154,7 +154,7 @@ class LargeEntriesTest {
     void whatTheLogForgetsIsDeleted() throws IOException {
         kept(1);
         kept(3);
-        assertThat(entries.bytes()).isEqualTo(2 * LARGE.size());
+        assertThat(entries.bytes()).isEqualTo(2L * LARGE.size());
         entries.forget(1, 3);
         assertThat(disk.list(DIRECTORY)).hasSize(2);
         entries.forget(2, 3);

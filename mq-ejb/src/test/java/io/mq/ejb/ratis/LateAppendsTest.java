@@ -31,9 +31,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A real follower that has accepted an append and not logged it yet. The test plays the leaders and candidates. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class LateAppendsTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

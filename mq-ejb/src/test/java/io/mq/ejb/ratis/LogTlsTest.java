@@ -28,11 +28,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With certificates, nobody comes to the log who has none of the nodes' authority. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class LogTlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -44,6 +47,7 @@ class LogTlsTest {
     private Path directory;
 
     private static TestAuthority ourAuthority;
+    private static TestAuthority foreignAuthority;
     private static Optional<LiveCertificates> ours;
     private static Optional<LiveCertificates> foreign;
 
@@ -51,14 +55,16 @@ class LogTlsTest {
     static void create() throws Exception {
         ourAuthority = TestAuthority.create(authorities.resolve("ours"));
         ours = ourAuthority.certificates();
-        foreign = TestAuthority.create(authorities.resolve("foreign")).certificatesOfStranger(ours.orElseThrow());
+        foreignAuthority = TestAuthority.create(authorities.resolve("foreign"));
+        foreign = foreignAuthority.certificatesOfStranger(ours.orElseThrow());
     }
 
     /** Whether somebody with these certificates is told by a replica what it keeps. */
     private static boolean isAnswered(RaftPeer replica, Optional<LiveCertificates> certificates) throws IOException {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(3, TimeUnit.SECONDS));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(
+                properties, TimeDuration.valueOf(SOON.toSeconds(), TimeUnit.SECONDS));
         Parameters parameters = new Parameters();
         certificates.ifPresent(given -> GrpcConfigKeys.TLS.setConf(
                 parameters, new GrpcTlsConfig(given.keyManager(), given.trustManager(), true)));
@@ -91,7 +97,7 @@ class LogTlsTest {
     @Test
     void newCertificatesCountForConnectionsFromThenOn() throws Exception {
         TestAuthority authority = TestAuthority.create(directory.resolve("old"));
-        TestAuthority next = TestAuthority.create(directory.resolve("next"));
+        TestAuthority next = foreignAuthority;
         Optional<LiveCertificates> live = authority.certificates();
         Optional<LiveCertificates> old = authority.certificates();
         try (ReplicaGroup group = ReplicaGroup.start(directory.resolve("data"), live)) {

@@ -19,9 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A fourth replica that has everything, and no vote. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ObserverTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -31,12 +34,14 @@ class ObserverTest {
     private Path directory;
 
     private ReplicaGroup group;
+    private List<String> firstVoters;
     private Replica observer;
     private final List<String> acknowledged = new ArrayList<>();
 
     @BeforeEach
     void startGroup() throws IOException {
         group = ReplicaGroup.start(directory);
+        firstVoters = group.running().stream().map(Replica::id).toList();
         publish("before");
         observer = group.start("d");
         group.join(observer, VOTERS);
@@ -74,7 +79,7 @@ class ObserverTest {
     /** One of those that vote from the start. */
     private Replica followerOf(Replica leader) {
         return group.othersThan(leader).stream()
-                .filter(each -> List.of("a", "b", "c").contains(each.id()))
+                .filter(each -> firstVoters.contains(each.id()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -91,7 +96,7 @@ class ObserverTest {
     void followsAndIsNotWaitedFor() throws IOException {
         assertAgreement("with it");
         ShardStatus status = group.leader().shard().status();
-        assertThat(status.voters()).containsExactly("a", "b", "c");
+        assertThat(status.voters()).containsExactlyElementsOf(firstVoters);
         assertThat(status.observers()).containsExactly("d");
         // Two of three suffice, as if there were no fourth.
         group.stop(observer);

@@ -22,9 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three replicas whose entries are large enough to have their payloads apart from the engine's files. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class PayloadsApartTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

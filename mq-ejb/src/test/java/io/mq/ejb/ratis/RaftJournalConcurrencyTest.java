@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(64 << 10, 16 << 10, 1 << 20, 4);

@@ -8,6 +8,7 @@ import io.mq.core.journal.RaftJournal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RecordingStateMachine;
 import io.mq.core.tls.LiveCertificates;
+import io.mq.ejb.InParallel;
 import io.mq.ejb.LoopbackPorts;
 import io.mq.ejb.ratisfixes.Payloads;
 import java.io.Closeable;
@@ -21,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
@@ -49,6 +52,11 @@ final class ReplicaGroup implements Closeable {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration SOON = Duration.ofSeconds(30);
+
+    private static final AtomicInteger GROUPS = new AtomicInteger();
+
+    /** Ratis keeps process-wide metrics by peer and group, which the groups of concurrent tests must not share. */
+    private final UUID cluster = UUID.randomUUID();
 
     private final Path directory;
     private final Map<String, Integer> ports;
@@ -170,6 +178,12 @@ final class ReplicaGroup implements Closeable {
         this.isPassingOn = isPassingOn;
     }
 
+    /** {@link CutLinks} and {@link SendFailures} know replicas by their ids alone, so each group has its own. */
+    private static List<String> newIds() {
+        int group = GROUPS.incrementAndGet();
+        return List.of("a" + group, "b" + group, "c" + group);
+    }
+
     /** A group that nobody is in yet. */
     static ReplicaGroup empty(Path directory) {
         return new ReplicaGroup(directory, new TreeMap<>(), Optional.empty(), ELECTION_TIMEOUT, CONFIG, false);
@@ -180,7 +194,7 @@ final class ReplicaGroup implements Closeable {
     }
 
     static ReplicaGroup start(Path directory, Optional<LiveCertificates> certificates) throws IOException {
-        return start(directory, List.of("a", "b", "c"), certificates, ELECTION_TIMEOUT, CONFIG, false);
+        return start(directory, newIds(), certificates, ELECTION_TIMEOUT, CONFIG, false);
     }
 
     /** @param ids which no other group of this process has, where it is to have links of its own */
@@ -189,13 +203,13 @@ final class ReplicaGroup implements Closeable {
     }
 
     static ReplicaGroup start(Path directory, RaftJournalConfig config) throws IOException {
-        return start(directory, List.of("a", "b", "c"), Optional.empty(), ELECTION_TIMEOUT, config, false);
+        return start(directory, newIds(), Optional.empty(), ELECTION_TIMEOUT, config, false);
     }
 
     /** Members of this one pass what is submitted to them on to the one that leads. */
     static ReplicaGroup startPassingOn(Path directory, RaftJournalConfig config, Duration electionTimeout)
             throws IOException {
-        return start(directory, List.of("a", "b", "c"), Optional.empty(), electionTimeout, config, true);
+        return start(directory, newIds(), Optional.empty(), electionTimeout, config, true);
     }
 
     private static ReplicaGroup start(
@@ -296,7 +310,7 @@ final class ReplicaGroup implements Closeable {
                 figures,
                 node.log(SingleReplica.SHARD, checkpoint, events, route),
                 Thread::new);
-        node.start(SingleReplica.CLUSTER);
+        node.start(cluster);
         Replica replica =
                 new Replica(id, gate, node, shard, new ShardMembership(node, shard), journal, machine, figures);
         running.put(id, replica);
@@ -364,7 +378,7 @@ final class ReplicaGroup implements Closeable {
             replica.gate().open();
             running.remove(replica.id());
         }
-        endAll(replicas);
+        InParallel.forEach(replicas, ReplicaGroup::end);
         return cuts;
     }
 
@@ -380,6 +394,7 @@ final class ReplicaGroup implements Closeable {
     /** The member that leads and takes commands, once there is one among these. */
     Replica leaderOf(Collection<Replica> candidates) {
         return await().atMost(SOON)
+                .pollDelay(Duration.ZERO)
                 .until(() -> leaderNow(candidates), Optional::isPresent)
                 .orElseThrow();
     }
@@ -400,10 +415,10 @@ final class ReplicaGroup implements Closeable {
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> {
                     Replica leader = leader();
-                    if (leader != next) {
+                    if (!leader.equals(next)) {
                         leader.membership().transfer(next.id()).join();
                     }
-                    return leader == next;
+                    return leader.equals(next);
                 });
     }
 
@@ -412,7 +427,7 @@ final class ReplicaGroup implements Closeable {
     }
 
     List<Replica> othersThan(Replica replica) {
-        return running.values().stream().filter(each -> each != replica).toList();
+        return running.values().stream().filter(each -> !each.equals(replica)).toList();
     }
 
     /** Nothing goes from this member to the others any more, and nothing from them to it. */
@@ -441,13 +456,6 @@ final class ReplicaGroup implements Closeable {
     @Override
     public void close() {
         mend();
-        endAll(running.values());
-    }
-
-    private static void endAll(Collection<Replica> replicas) {
-        replicas.stream()
-                .map(replica -> CompletableFuture.runAsync(() -> end(replica), task -> new Thread(task).start()))
-                .toList()
-                .forEach(CompletableFuture::join);
+        InParallel.forEach(running.values(), ReplicaGroup::end);
     }
 }

@@ -26,9 +26,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What three replicas promise together: order, and that nothing acknowledged is lost with one of them. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicaGroupTest {
 
     /** A follower that has not answered for less is gone. */

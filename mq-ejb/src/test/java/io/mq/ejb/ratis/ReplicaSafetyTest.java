@@ -38,12 +38,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Scenarios in which other engines have lost or made up entries, each brought about on purpose. One more is
  * {@link ReplicaGroupTest}'s: nothing is acknowledged that one of three holds.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicaSafetyTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -203,7 +206,7 @@ class ReplicaSafetyTest {
                 .until(
                         () -> lastTerm(one) > earlier ? one : lastTerm(other) > earlier ? other : null,
                         elected -> elected != null);
-        Replica third = second == one ? other : one;
+        Replica third = second.equals(one) ? other : one;
         group.isolate(second);
         assertThat(end(third)).isEqualTo(end);
 

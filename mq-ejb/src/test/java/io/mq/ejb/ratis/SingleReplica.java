@@ -27,6 +27,8 @@ final class SingleReplica {
     static final UUID CLUSTER = UUID.fromString("6c2cd3a1-8d5e-4f0e-9f30-0c6e4f1f6d01");
     static final String SHARD = "0";
 
+    private static final Duration SOON = Duration.ofSeconds(30);
+
     private final Path directory;
     private final LogGate gate;
     private final RaftJournalConfig config;
@@ -69,7 +71,7 @@ final class SingleReplica {
             shard.form();
         }
         node = opened;
-        await().until(() -> division().getInfo().isLeaderReady());
+        await().atMost(SOON).until(() -> division().getInfo().isLeaderReady());
         return journal;
     }
 
@@ -107,7 +109,7 @@ final class SingleReplica {
         RecordingStateMachine machine = new RecordingStateMachine();
         if (!journal.isHealthy()) {
             // It leaves by a thread of its own, under which the log cannot be read.
-            await().until(() -> division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
+            await().atMost(SOON).until(() -> division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
         }
         if (node.server().getLifeCycleState() == LifeCycle.State.RUNNING
                 && division().getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {

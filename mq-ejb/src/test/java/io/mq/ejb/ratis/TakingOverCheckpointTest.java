@@ -16,9 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What may happen between the moment when a follower has a leader's checkpoint and the one when the engine hears of it. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class TakingOverCheckpointTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

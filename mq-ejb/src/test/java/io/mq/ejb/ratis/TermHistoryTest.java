@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.file.NioDisk;
+import io.mq.core.file.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,11 +61,16 @@ class TermHistoryTest {
 
     @Test
     void oldestAreForgottenInTheEnd() throws IOException {
+        // A real disk takes seconds for the two fsyncs of each term.
+        SimulatedDisk disk = new SimulatedDisk();
+        Path file = Path.of("/raft/terms");
+        disk.createDirectories(file.getParent());
+        TermHistory many = TermHistory.open(disk, file);
         for (int term = 1; term <= 1_001; term++) {
-            terms.note(term, term);
+            many.note(term, term);
         }
-        assertThat(open().termOf(1)).isEmpty();
-        assertThat(open().termOf(2)).hasValue(2);
+        assertThat(TermHistory.open(disk, file).termOf(1)).isEmpty();
+        assertThat(TermHistory.open(disk, file).termOf(2)).hasValue(2);
     }
 
     @Test

@@ -227,7 +227,7 @@ class AppendsInTurnTest {
 
     private void appendUnchecked(int index) {
         try {
-            var unanswered = append(index, index);
+            var unused = append(index, index);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

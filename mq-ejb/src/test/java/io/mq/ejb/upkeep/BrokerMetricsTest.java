@@ -22,7 +22,7 @@ import io.mq.core.session.OtherUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
-import io.mq.ejb.derby.DerbyCheckpointStore;
+import io.mq.ejb.derby.TemplateCheckpointStore;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,8 +65,8 @@ class BrokerMetricsTest {
                 "mq.checkpoint.interval", "100ms");
         Configuration configuration =
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
-        broker =
-                Broker.open(BrokerConfig.from(configuration), BrokerPlatform.real(metrics), DerbyCheckpointStore::open);
+        broker = Broker.open(
+                BrokerConfig.from(configuration), BrokerPlatform.real(metrics), TemplateCheckpointStore::new);
         metrics.addStatusOf(broker);
         metrics.addSignInsOf(new Sessions(
                 broker,
