@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers with a master key, killed with whatever they have written: nothing of a message is in their files. */
+/** Checks that the files of real servers with a master key contain no plaintext of a message, even after a kill. */
 class EncryptionIT {
 
     private static final String MARKER = "XyZZy-marker";
@@ -43,11 +43,8 @@ class EncryptionIT {
     private static final String SPARE_KEY = "6b".repeat(32);
     private static final int BAD_CONFIGURATION = 2;
 
-    /** Forced into its segment before it is journaled. */
+    /** A message of this size is fsynced to its segment before it is journaled. */
     private static final int LARGE_BYTES = 300_000;
-
-    /** The other nodes of the cluster have the key from the start. Nothing is encrypted until the last one has it. */
-    private static final int NODES_WITHOUT_KEY = Boolean.getBoolean("mq.system.full-size") ? ClusterServers.SIZE : 1;
 
     @TempDir
     private Path directory;
@@ -59,7 +56,7 @@ class EncryptionIT {
         keyFile = Files.writeString(directory.resolve("master.key"), "5a".repeat(32) + "\nspare " + SPARE_KEY + "\n");
     }
 
-    /** Publishes a message whose payload, key and header have the marker in them, and answers its payload. */
+    /** Publishes a message whose payload, key and header have the marker in them, and returns its payload. */
     private static String publish(TestClient client, int number) {
         String text = MARKER + number + (number % 10 == 9 ? "x".repeat(LARGE_BYTES) : "");
         PublishRequest message = PublishRequest.newBuilder()
@@ -74,7 +71,7 @@ class EncryptionIT {
         return text;
     }
 
-    /** The payloads of the first messages. */
+    /** Returns the payloads of the first messages. */
     private static List<String> read(TestClient client, int count) {
         Iterator<Message> messages = client.calls()
                 .subscribe(SubscribeRequest.newBuilder()
@@ -88,7 +85,7 @@ class EncryptionIT {
         return read;
     }
 
-    /** Leaves the marker in a message that has come due, died and was edited, and in one that is not due. */
+    /** Stores the marker in two scheduled messages: one is dead-lettered and edited, and the other is not due yet. */
     private static void leaveJobs(TestClient client) {
         client.createTopic("jobs", 1);
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
@@ -197,15 +194,15 @@ class EncryptionIT {
         }
     }
 
-    /** Encryption is switched on node by node, and one of them then loses its disk and is sent everything by the others. */
+    /**
+     * Enables encryption with a rolling restart. One node then loses its disk and fetches a snapshot. All nodes must start
+     * without the key, because a node of a new cluster that has the key is not ready until all nodes have it.
+     */
     @Test
     void clusterThatWasRestartedNodeByNodeStoresNothingReadable() throws Exception {
         try (ClusterServers servers = new ClusterServers(directory, "--cluster-shards", "2")) {
             List<ServerProcess> running = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
-                if (i >= NODES_WITHOUT_KEY) {
-                    giveKey(servers, i);
-                }
                 running.add(servers.launch(i));
             }
             for (ServerProcess server : running) {
@@ -218,11 +215,11 @@ class EncryptionIT {
                 });
             }
             List<String> published = new ArrayList<>();
-            for (int i = 0; i < NODES_WITHOUT_KEY; i++) {
+            for (int i = 0; i < ClusterServers.SIZE; i++) {
                 running.get(i).terminate();
                 assertThat(running.get(i).awaitExit(SOON)).isPresent();
-                // While a node is away nothing is encrypted, and the last of these are in the logs' open files: a large
-                // one, a small one.
+                // Encryption cannot begin while a node is down, so this large and this small message are stored as
+                // plaintext in the open files of the Raft log.
                 try (TestClient client = new TestClient(
                         running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
                     published.add(publish(client, 109 + 10 * i));
@@ -254,7 +251,7 @@ class EncryptionIT {
             awaitMember(anew);
             try (TestClient client = new TestClient(anew.grpcAddress())) {
                 assertThat(read(client, published.size())).isEqualTo(published);
-                // The node may be handed a shard meanwhile.
+                // The node may become a shard leader meanwhile.
                 soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                         .untilAsserted(() -> assertJobsAreKept(client));
             }
@@ -289,7 +286,7 @@ class EncryptionIT {
         assertThat(run.output())
                 .contains("'doomed' is deleted", "(line 1 of the key file)")
                 .doesNotContain("line 2", "still need");
-        // The node that starts next has to do without the former key.
+        // The node that starts next must not need the previous master key.
         Files.writeString(keyFile, SPARE_KEY);
     }
 
