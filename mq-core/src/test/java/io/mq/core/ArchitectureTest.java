@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/** The arrows of the architecture page, inside the core: who may know whom, and who may touch what. */
+/** Enforces the dependencies between the core's packages, and restricts which packages may use which JDK APIs. */
 @AnalyzeClasses(packages = "io.mq.core", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -54,7 +54,7 @@ class ArchitectureTest {
     static final ArchRule commandKnowsMessages = arrows("command", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule sealKnowsKeysAndWhereTheyComeFrom = arrows("seal", "config", "message", "file", "error");
+    static final ArchRule sealKnowsKeysAndWhereTheyComeFrom = arrows("encryption", "config", "message", "file", "error");
 
     @ArchTest
     static final ArchRule journalKnowsCommands = arrows("journal", "command", "file", "error");
@@ -72,7 +72,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule deliveryKnowsState =
-            arrows("delivery", "state", "filter", "storage", "seal", "message", "file", "error");
+            arrows("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
     static final ArchRule placementKnowsNobody = arrows("placement");
@@ -117,6 +117,11 @@ class ArchitectureTest {
     static final ArchRule packagesAreFreeOfCycles =
             slices().matching("io.mq.core.(*)..").should().beFreeOfCycles();
 
+    /** Each package is a slice of its own here, including the broker's root package. */
+    @ArchTest
+    static final ArchRule subPackagesAreFreeOfCycles =
+            slices().matching("io.mq.core.(**)").should().beFreeOfCycles();
+
     @ArchTest
     static final ArchRule coreIsPlainJava = noClasses()
             .should()
@@ -136,7 +141,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("io.mq.core.file")
             .and()
-            // Settings are read before there is anything to be kept, and so is what they name.
+            // The settings, and the files that they name, are read before any data is stored.
             .doNotHaveFullyQualifiedName(ConfigFile.class.getName())
             .and()
             .doNotHaveFullyQualifiedName("io.mq.core.tls.SettingFile")
@@ -157,7 +162,7 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .belongToAnyOf(Clock.class);
 
-    /** An interrupt inside a file operation makes the JDK close the file for everyone. */
+    /** An interrupt during file I/O makes the JDK close the channel for all threads. */
     @ArchTest
     static final ArchRule nobodyInterruptsAThreadThatMayWaitForTheDisk = noClasses()
             .should()
@@ -171,7 +176,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule nobodyMakesRandomness = noClasses().should().callConstructor(Random.class);
 
-    /** A package may use the JDK, the batch format, the memory budget, itself and these. */
+    /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */
     private static ArchRule arrows(String from, String... to) {
         String[] allowed = Stream.concat(
                         Stream.of("java..", "javax.crypto..", "io.mq.batch..", pattern("memory"), pattern(from)),

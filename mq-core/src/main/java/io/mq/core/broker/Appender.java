@@ -68,7 +68,7 @@ final class Appender {
         if (durability.isPresent() && durability.get().compareTo(strongest) > 0) {
             throw BrokerException.of(
                     Reason.DURABILITY_NOT_AVAILABLE,
-                    "this broker is a single node and cannot replicate; ask for FSYNCED, or leave durability unset for the strongest there is");
+                    "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
         }
         diskSpace.requireRoom();
     }

@@ -89,7 +89,7 @@ public final class BatchPublisher {
         if (batch.producerId() != 0 && due != Due.NOW) {
             throw Bounds.invalid(
                     "batch",
-                    "must have no producer_id where it is scheduled: sequences belong to a partition's offsets");
+                    "must have no producer_id if it is scheduled: sequence numbers are tied to a partition's offsets");
         }
         return shards.withPartition(
                 topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due));
@@ -128,7 +128,7 @@ public final class BatchPublisher {
             batch.requireSoundRestored(recordBytesMax, regionBuffers);
         } catch (InvalidBatchException e) {
             throw refused(
-                    "batch.%s; topic '%s' has compressed batches validated: send an encoded mq.Records, compressed as one LZ4 block or ZSTD frame, with its count and uncompressed_size"
+                    "batch.%s; topic '%s' validates compressed batches: send an encoded mq.Records, compressed as one LZ4 block or ZSTD frame, with its count and uncompressed_size"
                             .formatted(e.getMessage(), topic.name()));
         }
     }

@@ -260,7 +260,7 @@ public final class Broker implements Closeable {
         reader.drain();
         searches.drain();
         consumers.drain();
-        queues.dispatchers().endAll(BrokerException.shuttingDown("receive elsewhere or after its restart"));
+        queues.dispatchers().endAll(BrokerException.shuttingDown("receive from another node, or retry after the restart"));
     }
 
     /** Returns a future that completes when {@link #drain} has notified every subscriber. */
@@ -301,7 +301,7 @@ public final class Broker implements Closeable {
                 data.checkpoint();
             }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "No last checkpoint; the next start replays the journal instead", e);
+            LOG.log(Level.WARNING, "The final checkpoint failed; the next start replays the journal instead", e);
         }
         data.close();
     }

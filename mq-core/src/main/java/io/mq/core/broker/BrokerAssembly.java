@@ -104,7 +104,7 @@ final class BrokerAssembly {
         try {
             closeable.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "Closing after a failed start", e);
+            LOG.log(Level.DEBUG, "Could not close a resource after a failed start", e);
         }
     }
 
@@ -337,7 +337,7 @@ final class BrokerAssembly {
 
     private Sampler startSampler(String nodeId, Gauges gauges) {
         Sampler sampler = new Sampler(nodeId, gauges, threads.sampler(), platform.clock(), platform.nanoClock());
-        Upkeep.repeat(threads.sampler(), "sampling of figures", Timeline.STEP, sampler::step);
+        Upkeep.repeat(threads.sampler(), "metrics sampling", Timeline.STEP, sampler::step);
         return sampler;
     }
 }

@@ -111,7 +111,7 @@ final class BrokerGauges implements Gauges {
         try {
             return Optional.of(groups.describe(name));
         } catch (BrokerException e) {
-            LOG.log(Level.DEBUG, "A group has gone while it was sampled", e);
+            LOG.log(Level.DEBUG, "A group was removed while it was being sampled", e);
             return Optional.empty();
         }
     }

@@ -29,7 +29,7 @@ public final class BrokerStatus {
     private static final int LATE_CHECKPOINTS = 10;
 
     private static final String DAMAGED_REPLICA =
-            "the other nodes have what is damaged here: start this one with an empty data directory, and it fetches everything from them";
+            "the other nodes have copies of the damaged data: start this node with an empty data directory, and it fetches everything from them";
 
     private final BrokerConfig config;
     private final DataDirectory directory;

@@ -126,7 +126,7 @@ public final class Consumers {
 
     /** Ends all subscriptions and rejects new ones. */
     void drain() {
-        subscriptions.endAll(BrokerException.shuttingDown("subscribe elsewhere or after its restart"));
+        subscriptions.endAll(BrokerException.shuttingDown("subscribe on another node, or retry after the restart"));
     }
 
     /** Returns a future that completes when {@link #drain} has notified every subscriber. */

@@ -60,8 +60,8 @@ public final class DiskSpace {
             LOG.log(
                     isLowNow ? Level.WARNING : Level.INFO,
                     isLowNow
-                            ? "Only {0} bytes are free where {1} lies: publishing is refused until there are {2}"
-                            : "{0} bytes are free again where {1} lies: publishing goes on",
+                            ? "Only {0} bytes are free on the disk of {1}: publishing is refused until {2} bytes are free"
+                            : "{0} bytes are free again on the disk of {1}: publishing resumes",
                     usableBytes,
                     directory.root(),
                     freeBytesMin);
@@ -114,7 +114,7 @@ public final class DiskSpace {
     private BrokerException full() {
         return BrokerException.of(
                         Reason.DISK_FULL,
-                        "the broker's disk has %d bytes free and keeps %d; consume and let retention free some, delete topics, or add space"
+                        "the broker's disk has %d bytes free and reserves %d; consume messages so that retention can free space, delete topics, or add space"
                                 .formatted(usableBytes, freeBytesMin),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);

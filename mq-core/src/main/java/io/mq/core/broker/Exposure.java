@@ -40,17 +40,17 @@ public final class Exposure {
         return configuration.get(AccessSettings.SIGN_IN) == SignIn.REQUIRED
                 ? Optional.empty()
                 : Optional.of(
-                        "whoever reaches it reads, writes and deletes everything: secure it by 'mq secure', or have callers sign in by "
+                        "anyone who can connect can read, write and delete everything: run 'mq secure', or require authentication with "
                                 + AccessSettings.SIGN_IN.key() + "=required");
     }
 
     private static Optional<String> readers(Configuration configuration) {
         if (configuration.get(TlsSettings.CERTIFICATE).isEmpty()) {
-            return Optional.of("whoever is on the way reads and changes what clients send: give it a certificate by "
+            return Optional.of("anyone on the network path can read and modify client traffic: configure a certificate with "
                     + TlsSettings.CERTIFICATE.key());
         }
         return configuration.get(TlsSettings.ACCEPT_PLAIN)
-                ? Optional.of("clients without TLS are served, too: once all have it, take away "
+                ? Optional.of("clients without TLS are also accepted: once all clients use TLS, remove "
                         + TlsSettings.ACCEPT_PLAIN.key())
                 : Optional.empty();
     }

@@ -140,7 +140,7 @@ public final class GroupConfigurer {
         if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
             throw Bounds.invalid(
                     "topic",
-                    "must leave room in its name for '.dlq', where a queue group's dead letters go; use one of at most 245 characters");
+                    "must leave room in its name for '.dlq', the suffix of its dead-letter topic; use a name of at most 245 characters");
         }
     }
 

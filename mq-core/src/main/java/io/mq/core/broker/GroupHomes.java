@@ -27,7 +27,7 @@ final class GroupHomes implements ReaderHomes {
 
     private static final Logger LOG = System.getLogger(GroupHomes.class.getName());
 
-    private static final String NOT_LEADING = "this node does not lead, or no longer; call again";
+    private static final String NOT_LEADING = "this node is not the leader; retry";
 
     /**
      * How long a new leader waits to catch up with all shards before it serves consumers anyway. One stalled shard must
@@ -66,13 +66,13 @@ final class GroupHomes implements ReaderHomes {
             return refusalOfHome(request.home());
         }
         if (feeding.shard().isEmpty()) {
-            return unless(followsAll(), "this node does not hear from the leaders of all shards; call another");
+            return unless(followsAll(), "this node is not in contact with the leaders of all shards; use another node");
         }
         Shard shard = shards.all().get(feeding.shard().getAsInt());
         return unless(shard.leadership().isLeading(), NOT_LEADING)
                 .or(() -> unless(
                         shard.hasLevel(Levels.GENERATIONS),
-                        "shards are read by themselves once the upgrade has ended; call again then"));
+                        "shards can be read individually only after the upgrade has finished; retry then"));
     }
 
     /**
@@ -132,7 +132,7 @@ final class GroupHomes implements ReaderHomes {
 
     private synchronized void open(Shard shard, Throwable failure) {
         if (failure != null) {
-            LOG.log(Level.INFO, "Consumers are served although not all shards have answered: {0}", failure.toString());
+            LOG.log(Level.INFO, "Serving consumers although not all shards have responded: {0}", failure.toString());
         }
         isOpen.set(shard.number(), shard.leadership().isLeading());
     }

@@ -87,7 +87,7 @@ final class GroupRegistry {
 
     private static void submit(Shard shard, Command<Boolean> command) {
         var unused = shard.journal().submit(command).exceptionally(failure -> {
-            LOG.log(Level.DEBUG, "Shard {0} has not taken {1}: {2}", shard.number(), command, failure);
+            LOG.log(Level.DEBUG, "Shard {0} did not accept {1}: {2}", shard.number(), command, failure);
             return false;
         });
     }

@@ -337,7 +337,7 @@ public final class Groups {
     private static BrokerException notFound(String group) {
         return BrokerException.of(
                 Reason.GROUP_NOT_FOUND,
-                "consumer group '%s' has committed nothing and has no members"
+                "consumer group '%s' has no committed offsets and no members"
                         .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
                 Map.of("consumer_group", group));
     }

@@ -94,7 +94,7 @@ public final class Inspection {
             inspectLogs(shard);
         }
         if (disk.exists(DataDirectory.raft(root))) {
-            out.printf("%nReplicated log%n  not looked at here: the node checks it at each start%n");
+            out.printf("%nRaft log%n  not inspected: the node checks it at each start%n");
         }
         out.printf(
                 "%n%,d segments, %,d bytes, %s%n",
@@ -145,8 +145,7 @@ public final class Inspection {
             } else {
                 report.damage()
                         .ifPresent(damage -> out.printf(
-                                "    tail %s%s%n      no damage if the journal has it: a start cuts the log back to"
-                                        + " the checkpoint and replays%n",
+                                "    tail %s%s%n      harmless if the journal has the data: recovery truncates the log to the checkpoint and replays the journal%n",
                                 report.file().getFileName(), damage));
             }
         }

@@ -59,7 +59,7 @@ final class LevelKeeper {
                     || shards.catalog().hasLevel(Levels.NEWEST)) {
                 knownSince.remove(shard.number());
                 var unused = raise(shard).exceptionally(e -> {
-                    LOG.log(Level.DEBUG, "The feature level is raised later: {0}", e.toString());
+                    LOG.log(Level.DEBUG, "Raising the feature level failed and will be retried: {0}", e.toString());
                     return null;
                 });
             }
@@ -92,7 +92,7 @@ final class LevelKeeper {
         return shard.journal().submit(new RaiseLevelCommand(Levels.NEWEST)).thenApply(level -> {
             LOG.log(
                     Level.INFO,
-                    "Shard {0} has feature level {1}: versions of mq that do not know it can no longer be started with this data",
+                    "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
                     shard.number(),
                     level);
             return level;

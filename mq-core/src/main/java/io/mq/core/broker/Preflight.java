@@ -90,7 +90,7 @@ public final class Preflight {
             }
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
-                    "cannot listen for %s on %s: %s; stop what listens there or choose another %s"
+                    "cannot listen for %s on %s: %s; stop the process that listens there or choose another %s"
                             .formatted(use, address, e.getMessage(), option),
                     e);
         }

@@ -72,7 +72,7 @@ final class ProducerOpener {
         if (shard < 0 || shard >= shards.count()) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "shard: expected 0 to %d, found %d; leave it away to write to all"
+                    "shard: expected 0 to %d, found %d; omit it to write to all shards"
                             .formatted(shards.count() - 1, shard),
                     Map.of("field", "shard"));
         }

@@ -79,7 +79,7 @@ public final class Publisher {
                     if (!wasWaiting) {
                         throw BrokerException.of(
                                 Reason.MESSAGE_NOT_FOUND,
-                                "no message %s waits for topic '%s': it has joined the topic, or was cancelled before"
+                                "no message %s is scheduled for topic '%s': it has already been appended to the topic or cancelled"
                                         .formatted(scheduleId, topicName));
                     }
                 });

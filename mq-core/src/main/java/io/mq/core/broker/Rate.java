@@ -14,7 +14,8 @@ final class Rate {
     void sample(long total, double secondsSinceLast) {
         double now = (total - lastTotal) / secondsSinceLast;
         double weight = 1 - Math.exp(-secondsSinceLast / TIME_CONSTANT_SECONDS);
-        perSecond += weight * (now - perSecond);
+        double previous = perSecond;
+        perSecond = previous + weight * (now - previous);
         lastTotal = total;
     }
 

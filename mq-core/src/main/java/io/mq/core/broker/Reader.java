@@ -213,6 +213,7 @@ public final class Reader {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are meant to be compared by identity.
     private CompletableFuture<Void> awaitGrowth(PartitionId partition, long offset, Duration wait) {
         CompletableFuture<Void> growth = new CompletableFuture<>();
         Runnable waiter = () -> growth.complete(null);
@@ -236,7 +237,7 @@ public final class Reader {
         } catch (OffsetOutOfRangeException e) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    "%s; ask for one of these".formatted(e.getMessage()),
+                    "%s; request an offset in this range".formatted(e.getMessage()),
                     Map.of("start", Long.toString(e.start()), "end", Long.toString(e.end())));
         } catch (IOException e) {
             throw context.unreadable(e);

@@ -67,7 +67,7 @@ final class RetentionKeeper {
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
-                    "Retention of topic ''{0}'', partition {1}, put off: {2}",
+                    "Retention of topic ''{0}'', partition {1}, will be retried: {2}",
                     topic.name(),
                     id.name(),
                     e);
@@ -140,7 +140,7 @@ final class RetentionKeeper {
                 .submit(new AdvanceLogStartCommand(id, newStart))
                 .thenRun(shard.data().checkpointer()::want)
                 .exceptionally(e -> {
-                    LOG.log(Level.DEBUG, "Retention of {0} put off: {1}", id, e);
+                    LOG.log(Level.DEBUG, "Retention of {0} will be retried: {1}", id, e);
                     return null;
                 });
     }

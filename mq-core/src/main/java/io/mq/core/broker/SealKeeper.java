@@ -132,7 +132,7 @@ final class SealKeeper {
         return shard.journal().submit(new UseMasterKeyCommand(masterKeyId)).thenApply(before -> {
             LOG.log(
                     Level.INFO,
-                    "Shard {0} encrypts what it stores from now on, under master key {1}",
+                    "Shard {0} encrypts new messages from now on, under master key {1}",
                     shard.number(),
                     Keyring.name(masterKeyId));
             return before;
@@ -159,7 +159,7 @@ final class SealKeeper {
 
     private static void logged(Shard shard, CompletableFuture<?> change) {
         var unused = change.exceptionally(e -> {
-            LOG.log(Level.DEBUG, "Encryption of shard {0} is seen to later: {1}", shard.number(), e.toString());
+            LOG.log(Level.DEBUG, "Encryption maintenance of shard {0} will be retried: {1}", shard.number(), e.toString());
             return null;
         });
     }
@@ -170,7 +170,7 @@ final class SealKeeper {
      */
     void requireNotAwaited() {
         if (isAwaited()) {
-            throw BrokerException.notLeading(notYet(keyring.masterKeyId().orElseThrow()) + "; ask again");
+            throw BrokerException.notLeading(notYet(keyring.masterKeyId().orElseThrow()) + "; retry");
         }
     }
 
@@ -182,7 +182,7 @@ final class SealKeeper {
     }
 
     private static String notYet(long masterKeyId) {
-        return "messages are not encrypted yet: each node of the cluster has to be there with master key "
+        return "messages are not encrypted yet: every node of the cluster must be running with master key "
                 + Keyring.name(masterKeyId);
     }
 

@@ -75,7 +75,7 @@ final class Seeker {
         if (request.to() instanceof StartPosition.AtOffset && partitions > 1) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "topic '%s' has %d partitions, each with offsets of its own; say which partition is meant, or seek by time"
+                    "topic '%s' has %d partitions, each with its own offsets; specify a partition, or seek by time"
                             .formatted(request.topic(), partitions),
                     Map.of("field", "partition"));
         }
@@ -95,7 +95,7 @@ final class Seeker {
             if (to instanceof StartPosition.AtOffset asked && offset != asked.offset()) {
                 throw BrokerException.of(
                         Reason.OFFSET_OUT_OF_RANGE,
-                        "offset %d is not there: the partition has offsets %d to %d, and the next one to come may be sought at most"
+                        "offset %d is out of range: seek to an offset from %d to %d, which is the partition's next offset"
                                 .formatted(asked.offset(), log.start(), log.end()),
                         Map.of("start", Long.toString(log.start()), "end", Long.toString(log.end())));
             }

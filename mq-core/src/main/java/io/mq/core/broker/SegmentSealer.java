@@ -84,10 +84,10 @@ final class SegmentSealer {
                     }
                     plain += bytes;
                 } catch (NoSuchFileException e) {
-                    LOG.log(Level.DEBUG, "Given up meanwhile: {0}", e.getMessage());
+                    LOG.log(Level.DEBUG, "Retention deleted a segment while it was being encrypted: {0}", e.getMessage());
                 } catch (CorruptFileException e) {
                     if (damaged.add(log.get())) {
-                        LOG.log(Level.WARNING, "Not encrypted, because it is damaged: {0}", e.getMessage());
+                        LOG.log(Level.WARNING, "Cannot encrypt a damaged segment: {0}", e.getMessage());
                     }
                 }
             }
@@ -139,8 +139,8 @@ final class SegmentSealer {
                 return sealed;
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("what was just encrypted cannot be decrypted", e);
+            throw new IllegalStateException("a newly encrypted batch cannot be decrypted", e);
         }
-        throw new IllegalStateException("what was just encrypted is another batch when it is decrypted");
+        throw new IllegalStateException("a newly encrypted batch differs from the original after decryption");
     }
 }

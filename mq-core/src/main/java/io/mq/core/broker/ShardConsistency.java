@@ -71,10 +71,10 @@ record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
 
     private StartupException oldCheckpoint(Optional<LogPosition> checkpoint, long saved, Throwable cause) {
         String finding = checkpoint
-                .map(found -> "is older than the stored messages: it ends at index %d, and one of index %d was saved"
+                .map(found -> "is older than the stored messages: it ends at index %d, but a checkpoint at index %d was saved"
                         .formatted(found.index(), saved))
                 .orElse("is missing");
-        return refusal("%s %s, and no journal makes up for it".formatted(directory.checkpoint(), finding), cause);
+        return refusal("%s %s, and it cannot be rebuilt from a journal".formatted(directory.checkpoint(), finding), cause);
     }
 
     private void requireCurrentJournal() throws IOException {
@@ -118,7 +118,7 @@ record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
             for (Path log : directory.disk().list(path)) {
                 if (!known.contains(log) && !directory.disk().list(log).isEmpty()) {
                     throw refusal(
-                            "%s holds messages that neither the checkpoint nor the journal knows of".formatted(log),
+                            "%s holds messages that neither the checkpoint nor the journal records".formatted(log),
                             null);
                 }
             }
@@ -128,7 +128,7 @@ record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal) {
     private StartupException refusal(String finding, Throwable cause) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                finding + "; nothing was deleted. Put back what was moved or replaced. Otherwise keep "
+                finding + "; nothing was deleted. Restore any files that were moved or replaced. Otherwise keep "
                         + directory.root()
                         + " as it is, and start on another --data-dir: a complete backup or, for a node of a cluster, an empty one",
                 cause);

@@ -137,7 +137,7 @@ public final class ShardData implements Closeable {
         if (cutBytes > 0 && journals.isLocal()) {
             LOG.log(
                     Level.WARNING,
-                    "Cut {0} bytes off the ends of logs in {1}: the node stopped before it journaled them",
+                    "Truncated {0} bytes from the ends of logs in {1}: the node stopped before it journaled them",
                     cutBytes,
                     directory.topics());
         }
@@ -162,7 +162,7 @@ public final class ShardData implements Closeable {
     private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
         return new StartupException(
                 StartupFailure.DISK_FULL,
-                "the disk of %s has no room to recover what the journal holds; free some space and start again"
+                "the disk of %s is too full to replay the journal; free some space and start again"
                         .formatted(directory.root()),
                 cause);
     }

@@ -57,18 +57,18 @@ public final class Shredder {
     private long requireSpareKey() {
         if (seals.wantedKey().isEmpty() || !seals.status().isComplete()) {
             throw refused(
-                    "messages are not encrypted, so there is no key to drop; delete the topic instead, and give all nodes mq.encryption.master-key-file for what comes later");
+                    "messages are not encrypted, so there is no key to drop; delete the topic instead, and set mq.encryption.master-key-file on all nodes to encrypt future messages");
         }
         List<Long> succession = keyring.succession();
         int next = succession.indexOf(seals.wantedKey().get()) + 1;
         if (next == succession.size()) {
             throw refused(
-                    "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node, in a cluster all nodes in turn");
+                    "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node (in a cluster, all nodes, one at a time)");
         }
         long spare = succession.get(next);
         if (!seals.isKnownToAll(spare)) {
             throw refused(
-                    "a node is away or lacks the spare master key %s; start all nodes with the same mq.encryption.master-key-file"
+                    "a node is unreachable or lacks the spare master key %s; start all nodes with the same mq.encryption.master-key-file"
                             .formatted(Keyring.name(spare)));
         }
         return spare;
@@ -89,7 +89,7 @@ public final class Shredder {
                 .exceptionally(failure -> {
                     throw BrokerException.of(
                             Reason.OUTCOME_UNKNOWN,
-                            "topic '%s' is deleted, but the master key may be the same as before (%s); change it as docs/how-to/encrypt-what-is-stored.md says"
+                            "topic '%s' is deleted, but the master key may not have been rotated (%s); rotate it as described in docs/how-to/encrypt-what-is-stored.md"
                                     .formatted(topic, Failures.cause(failure).getMessage()));
                 });
     }

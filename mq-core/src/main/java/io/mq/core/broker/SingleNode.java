@@ -59,6 +59,6 @@ final class SingleNode implements ClusterOperations {
         return CompletableFuture.failedFuture(
                 BrokerException.of(
                         Reason.NO_CLUSTER,
-                        "this node belongs to no cluster; start it with --cluster-addr and --cluster-seeds to make it the first of one"));
+                        "this node belongs to no cluster; start it with --cluster-addr and --cluster-seeds to make it the first node of a cluster"));
     }
 }

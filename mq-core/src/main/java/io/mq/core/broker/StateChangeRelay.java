@@ -75,7 +75,7 @@ final class StateChangeRelay implements StateListener {
     @Override
     public void topicDiscarded(Topic topic) {
         BrokerException reason = BrokerException.notLeading(
-                "this node takes over what the others have of topic '%s'; subscribe again".formatted(topic.name()));
+                "this node is replacing its copy of topic '%s' with a snapshot from another node; subscribe again".formatted(topic.name()));
         subscriptions.endReaders(topic, reason);
         dispatchers.end(topic, reason);
         forget(topic);

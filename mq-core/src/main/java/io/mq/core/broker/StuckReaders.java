@@ -72,7 +72,7 @@ public final class StuckReaders {
     }
 
     private static String text(Reader reader, Ends end) {
-        return "%s have ended %d times in a row right behind offset %d of topic '%s', partition %d, a message of %d bytes: %s"
+        return "%s have disconnected %d times in a row right after offset %d of topic '%s', partition %d, a message of %d bytes: %s"
                 .formatted(reader, end.times, end.offset, reader.topic, reader.partition, end.bytes, end.advice);
     }
 

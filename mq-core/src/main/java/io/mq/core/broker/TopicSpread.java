@@ -104,7 +104,7 @@ final class TopicSpread {
             if (failure != null) {
                 LOG.log(
                         Level.DEBUG,
-                        "Shard {0} is told of topic {1} later: {2}",
+                        "Updating shard {0} with topic {1} will be retried: {2}",
                         shard.number(),
                         topic.name(),
                         failure);

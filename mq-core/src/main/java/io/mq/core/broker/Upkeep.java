@@ -139,25 +139,25 @@ public final class Upkeep {
             repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data()));
         }
         if (shards.count() > 1) {
-            repeat(scheduler, "look at other shards' topics", TICK, spread::mend);
-            repeat(scheduler, "look at other shards' groups", SECOND, registry::spread);
+            repeat(scheduler, "topic propagation", TICK, spread::mend);
+            repeat(scheduler, "group propagation", SECOND, registry::spread);
             // Raising the feature level can also move a group's coordinator, so reacting to leader changes is not
             // enough.
-            repeat(scheduler, "look for readers of other nodes", SECOND, subscriptions::endElsewhere);
+            repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endElsewhere);
         }
         repeat(
                 scheduler,
                 "retention",
                 schedule.retentionInterval,
                 new RetentionKeeper(shards, schedule, queues.keeper(), clock)::enforce);
-        repeat(scheduler, "upkeep of queues", QUEUE_TICK, queues.keeper()::step);
-        repeat(scheduler, "look at queues' consumers", QUEUE_TICK, queues.dispatchers()::review);
+        repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.keeper()::step);
+        repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
         repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
-        repeat(scheduler, "sweep of groups", MINUTE, registry::sweep);
-        repeat(scheduler, "look at the feature level", SECOND, levels::step);
-        repeat(scheduler, "look at the encryption", TICK, seals::step);
+        repeat(scheduler, "group cleanup", MINUTE, registry::sweep);
+        repeat(scheduler, "feature level check", SECOND, levels::step);
+        repeat(scheduler, "encryption check", TICK, seals::step);
         repeat(scheduler, "stall check", TICK, subscriptions::endStalled);
-        repeat(scheduler, "look for members that do not come back", TICK, subscriptions::endWaits);
+        repeat(scheduler, "check for members that did not rejoin", TICK, subscriptions::endWaits);
         repeat(scheduler, "rate sampling", SECOND, this::sampleRates);
         if (schedule.encryptionBytesPerSecond > 0) {
             repeat(
@@ -177,7 +177,7 @@ public final class Upkeep {
                 task.run();
             } catch (IOException | RuntimeException e) {
                 // An uncaught exception would silently cancel the periodic task, although the next run may succeed.
-                LOG.log(Level.WARNING, "The " + name + " failed and will be repeated", e);
+                LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e);
             }
         };
         var unused =
@@ -213,7 +213,7 @@ public final class Upkeep {
         for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
             List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
             shard.journal().submit(new ExpireProducersCommand(some, idleSince)).exceptionally(e -> {
-                LOG.log(Level.DEBUG, "Expiry of producers put off: {0}", e.toString());
+                LOG.log(Level.DEBUG, "Expiry of producers will be retried: {0}", e.toString());
                 return null;
             });
         }

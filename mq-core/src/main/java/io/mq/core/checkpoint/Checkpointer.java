@@ -88,7 +88,7 @@ public final class Checkpointer {
         try {
             taken = journal.view(applied -> take(journal, applied)).join();
         } catch (CompletionException e) {
-            throw new IOException("could not look at the state", e.getCause());
+            throw new IOException("could not read the state", e.getCause());
         }
         if (taken.isEmpty()) {
             return false;
@@ -168,7 +168,7 @@ public final class Checkpointer {
             // An earlier checkpoint's changes may not be durable. Saving a later checkpoint would release the journal
             // entries needed to recover them.
             throw new IllegalStateException(
-                    "the journal has failed; only a restart, which verifies all files, goes on");
+                    "the journal has failed; restart mq, which verifies all files");
         }
         long journalBytes = journal.bytesWritten();
         return state.takeDelta(applied).map(delta -> new Taken(delta, journalBytes));

@@ -26,7 +26,7 @@ public record SnapshotPiece(String name, long bytes) {
      */
     public SnapshotPiece {
         if (!name.equals(IMAGE) && !name.matches(SEGMENT)) {
-            throw new IllegalArgumentException("'%s' is no part of a snapshot".formatted(name));
+            throw new IllegalArgumentException("'%s' is not part of a snapshot".formatted(name));
         }
         if (bytes < 0) {
             throw new IllegalArgumentException("%s cannot have %d bytes".formatted(name, bytes));

@@ -26,7 +26,7 @@ public final class Attempts {
         return of(
                 attempt,
                 isInVain,
-                last -> BrokerException.notLeading("nothing is agreed upon at the moment; ask again"));
+                last -> BrokerException.notLeading("the cluster cannot commit changes at the moment; retry"));
     }
 
     /** @param verdict maps the last failure to the error that is reported when the retries are exhausted */

@@ -23,7 +23,7 @@ public final class CorruptFileException extends IOException {
 
     private CorruptFileException(Path file, String place) {
         super(
-                "%s%s; run 'mq inspect --data-dir DIR' for the extent, and keep a copy of the data directory as it is before you restore anything from a backup"
+                "%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage, and keep a copy of the data directory as it is before you restore anything from a backup"
                         .formatted(file, place));
         this.place = place;
     }

@@ -203,7 +203,7 @@ public final class FileJournal extends QueuedJournal {
     @Override
     void stop(Throwable cause) {
         queue.fail(cause);
-        LOG.log(Level.ERROR, "The journal has failed and takes no more commands until mq is restarted", cause);
+        LOG.log(Level.ERROR, "The journal has failed and accepts no more commands until mq is restarted", cause);
     }
 
     private void fail(Round round, BrokerException answer) {

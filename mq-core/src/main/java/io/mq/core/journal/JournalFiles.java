@@ -207,7 +207,7 @@ final class JournalFiles implements Closeable {
         try {
             unused.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "Closing an unused journal file", e);
+            LOG.log(Level.DEBUG, "Could not close an unused journal file", e);
         }
     }
 }

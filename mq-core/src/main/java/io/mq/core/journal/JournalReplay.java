@@ -117,7 +117,7 @@ public final class JournalReplay {
             throw new CorruptFileException(
                     endMark.file,
                     endMark.position,
-                    "the journal goes on behind this end mark, but the next file is missing");
+                    "the journal continues after this end mark, but the next file is missing");
         }
         if (appliedIndex > 0 && reachedIndex <= appliedIndex) {
             Path last = files.isEmpty() ? directory : files.get(files.size() - 1);

@@ -155,7 +155,8 @@ public final class RaftJournal extends QueuedJournal {
             queue.settle(round);
         };
         // Release the permit only after the futures are completed, because awaitNoneInFlight() relies on that order.
-        Proposal proposal = self[0] = new Proposal(round, onSettled, mayBeInFlight::release);
+        Proposal proposal = new Proposal(round, onSettled, mayBeInFlight::release);
+        self[0] = proposal;
         inFlight.add(proposal);
         log.propose(proposal);
         if (!isHealthy()) {
@@ -200,7 +201,7 @@ public final class RaftJournal extends QueuedJournal {
                 JournalBlock block = JournalBlock.parse(copyOf(entry), 0);
                 if (block == null) {
                     throw new IllegalStateException(
-                            "entry %d of the log is damaged: its checksum does not fit".formatted(position.index()));
+                            "entry %d of the log is damaged: its checksum does not match".formatted(position.index()));
                 }
                 block.forEachCommand((command, number) -> applyUnanswered(position, command));
                 listener.entryApplied(Math.toIntExact(block.nextIndex() - block.firstIndex()), entry.remaining());
@@ -237,7 +238,7 @@ public final class RaftJournal extends QueuedJournal {
                 throw e;
             }
             if (completions.isEmpty()) {
-                own.doubt(new IllegalStateException("a checkpoint was taken over that holds it"));
+                own.doubt(new IllegalStateException("an installed snapshot already contains the entry"));
             } else {
                 listener.entryApplied(own.commands(), own.size());
                 listener.entryCommitted(own.ageNanos());
@@ -269,7 +270,7 @@ public final class RaftJournal extends QueuedJournal {
 
         private void requireHealthy() {
             if (!isHealthy()) {
-                throw new IllegalStateException("nothing is applied any more since a failure", queue.failure());
+                throw new IllegalStateException("no more entries are applied after an earlier failure", queue.failure());
             }
         }
 
@@ -291,7 +292,7 @@ public final class RaftJournal extends QueuedJournal {
             }
             // The snapshot may include in-flight proposals. Those would never be applied individually, so fail all
             // in-flight proposals with an unknown outcome.
-            inFlight.forEach(proposal -> proposal.doubt(new IllegalStateException("a checkpoint was taken over")));
+            inFlight.forEach(proposal -> proposal.doubt(new IllegalStateException("a snapshot was installed")));
             return position;
         }
 

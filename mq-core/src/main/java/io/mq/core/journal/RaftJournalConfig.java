@@ -15,7 +15,7 @@ public record RaftJournalConfig(int commandBytesMax, int entryBytesMax, int queu
     public RaftJournalConfig {
         if (entryBytesMax > entryBytesOf(commandBytesMax)) {
             throw new IllegalArgumentException(
-                    "an entry of %d bytes is larger than the largest command, %d bytes, needs"
+                    "an entry of %d bytes is larger than needed for the largest command of %d bytes"
                             .formatted(entryBytesMax, commandBytesMax));
         }
         if (queueBytesMax < entryBytesMax) {

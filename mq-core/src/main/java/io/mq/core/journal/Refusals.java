@@ -15,21 +15,21 @@ final class Refusals {
     static BrokerException tooLarge(int bytes, int bytesMax) {
         return BrokerException.of(
                 Reason.MESSAGE_TOO_LARGE,
-                "a command of %d bytes does not fit a journal file, which takes %d; raise mq.journal.file-bytes"
+                "a command of %d bytes does not fit a journal file, which holds at most %d; raise mq.journal.file-bytes"
                         .formatted(bytes, bytesMax));
     }
 
     static BrokerException tooNew(int level) {
         return BrokerException.of(
                 Reason.UPGRADE_UNFINISHED,
-                "this needs feature level %d, which older versions of mq do not know: start the present one on all nodes, then run 'mq cluster upgrade'"
+                "this needs feature level %d, which older versions of mq do not support: run the current version on all nodes, then run 'mq cluster upgrade'"
                         .formatted(level));
     }
 
     static BrokerException busy(long queuedBytes) {
         return BrokerException.of(
                         Reason.BROKER_BUSY,
-                        "%d bytes already wait for the disk; send less at a time or wait".formatted(queuedBytes))
+                        "%d bytes are already waiting for the disk; send less at a time or wait".formatted(queuedBytes))
                 .retryAfter(QUEUE_FULL_RETRY);
     }
 
@@ -42,20 +42,20 @@ final class Refusals {
     }
 
     static BrokerException shuttingDown() {
-        return BrokerException.shuttingDown("use another or wait for its restart");
+        return BrokerException.shuttingDown("use another node, or retry after the restart");
     }
 
     static BrokerException failed(Throwable cause) {
         return BrokerException.caused(
                 Reason.JOURNAL_FAILED,
-                "the journal failed (%s); this node takes no writes until mq is restarted".formatted(cause),
+                "the journal failed (%s); this node accepts no writes until mq is restarted".formatted(cause),
                 cause);
     }
 
     static BrokerException inDoubt(Throwable cause) {
         return BrokerException.caused(
                 Reason.OUTCOME_UNKNOWN,
-                "it may be committed, or not (%s); send it again, with a producer's sequence where it must not be there twice"
+                "the request may or may not have been committed (%s); retry it, with the same producer sequence number if duplicates must be avoided"
                         .formatted(cause),
                 cause);
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -77,8 +78,8 @@ public final class LeaderPlacement {
         }
     }
 
-    private SortedSet<String> candidates(ShardReplicas shard) {
-        SortedSet<String> candidates = new TreeSet<>(shard.nodes());
+    private NavigableSet<String> candidates(ShardReplicas shard) {
+        NavigableSet<String> candidates = new TreeSet<>(shard.nodes());
         candidates.retainAll(nodes);
         return candidates;
     }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -94,8 +95,8 @@ public final class VoterPlacement {
     }
 
     /** Returns the voters that may be demoted, which is all except the leader. */
-    private static SortedSet<String> movable(ShardVoters shard) {
-        SortedSet<String> movable = new TreeSet<>(shard.voters());
+    private static NavigableSet<String> movable(ShardVoters shard) {
+        NavigableSet<String> movable = new TreeSet<>(shard.voters());
         shard.leader().ifPresent(movable::remove);
         return movable;
     }

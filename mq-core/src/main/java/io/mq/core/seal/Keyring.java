@@ -129,7 +129,7 @@ public final class Keyring {
         } catch (GeneralSecurityException e) {
             throw BrokerException.caused(
                     Reason.CORRUPT_DATA,
-                    "the key of topic %d is not the one that master key %s has wrapped"
+                    "the key of topic %d cannot be unwrapped with master key %s"
                             .formatted(key.topicId(), name(masterKey.id())),
                     e);
         }
@@ -164,7 +164,7 @@ public final class Keyring {
                         + " is given";
         throw new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
-                "the data are encrypted under master key %s, and %s; have mq.encryption.master-key-file name the file with the key that they were stored with"
+                "the data are encrypted under master key %s, and %s; set mq.encryption.master-key-file to the file that contains the required key"
                         .formatted(name(masterKeyId), given));
     }
 

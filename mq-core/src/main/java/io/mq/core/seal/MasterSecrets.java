@@ -30,7 +30,7 @@ public final class MasterSecrets {
 
     private static final String SPARE = "spare ";
 
-    private static final String HOW_TO = "make one with 'openssl rand -hex 32'";
+    private static final String HOW_TO = "generate one with 'openssl rand -hex 32'";
 
     /** The keys in configuration order. The first non-spare key is the primary one. */
     private final List<Secret> secrets;
@@ -51,7 +51,7 @@ public final class MasterSecrets {
         }
         String fileKey = EncryptionSettings.MASTER_KEY_FILE.key();
         if (!value.isEmpty()) {
-            throw bad("%s and %s are both given; leave one away".formatted(fileKey, key));
+            throw bad("%s and %s are both given; remove one".formatted(fileKey, key));
         }
         return parse(fileKey + "=" + file.get(), read(disk, fileKey, file.get()).split("\\R"));
     }
@@ -59,7 +59,7 @@ public final class MasterSecrets {
     private static String read(Disk disk, String key, Path path) {
         try (DiskFile file = disk.open(path)) {
             if (file.size() > FILE_BYTES_MAX) {
-                throw bad("%s=%s has %d bytes, and is no file of keys".formatted(key, path, file.size()));
+                throw bad("%s=%s has %d bytes, which is too large for a key file".formatted(key, path, file.size()));
             }
             ByteBuffer content = ByteBuffer.allocate((int) file.size());
             file.readFully(content, 0);
@@ -85,7 +85,7 @@ public final class MasterSecrets {
                     .orElseThrow(() -> bad("%s: key %d is not %d bytes in hex or base64; %s"
                             .formatted(source, number, XaesGcm.KEY_BYTES, HOW_TO))));
             if (secrets.stream().anyMatch(other -> (isSpare || other.isSpare) && other.bytes.equals(bytes))) {
-                throw bad("%s: key %d is there twice, and a spare key has to be a new one; %s"
+                throw bad("%s: key %d is a duplicate, but a spare key must be new; %s"
                         .formatted(source, number, HOW_TO));
             }
             secrets.add(new Secret(bytes, number, isSpare));
@@ -111,6 +111,7 @@ public final class MasterSecrets {
         return new StartupException(StartupFailure.BAD_CONFIGURATION, text);
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // parse() wraps a whole array for each secret.
     List<GivenKey> keys(RandomGenerator random) {
         return secrets.stream()
                 .map(secret ->

@@ -25,7 +25,7 @@ final class SecretMasterKey implements MasterKey {
             // The id must not be 0, which means "no key".
             return Math.max(1, ByteBuffer.wrap(digest.digest(secret)).getLong() & Long.MAX_VALUE);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java lacks SHA-256", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 

@@ -56,7 +56,7 @@ public final class XaesGcm implements BatchCipher {
             try {
                 return Cipher.getInstance(transformation);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this Java lacks " + transformation, e);
+                throw new IllegalStateException("this JVM does not support " + transformation, e);
             }
         }
     }
@@ -80,7 +80,7 @@ public final class XaesGcm implements BatchCipher {
             aes.init(Cipher.ENCRYPT_MODE, key);
             return aes.doFinal(blocks);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES refuses whole blocks", e);
+            throw new IllegalStateException("AES failed to encrypt whole blocks", e);
         }
     }
 
@@ -116,7 +116,7 @@ public final class XaesGcm implements BatchCipher {
         try {
             gcm(Cipher.ENCRYPT_MODE, nonce, 0, context).doFinal(source, from, length, target, at + NONCE_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES-GCM refuses to encrypt", e);
+            throw new IllegalStateException("AES-GCM encryption failed", e);
         }
     }
 
@@ -124,7 +124,7 @@ public final class XaesGcm implements BatchCipher {
     public void open(byte[] context, byte[] source, int from, int length, byte[] target, int at)
             throws GeneralSecurityException {
         if (length < OVERHEAD_BYTES) {
-            throw new GeneralSecurityException("%d bytes are less than a nonce and a tag".formatted(length));
+            throw new GeneralSecurityException("%d bytes are too short for a nonce and a tag".formatted(length));
         }
         gcm(Cipher.DECRYPT_MODE, source, from, context)
                 .doFinal(source, from + NONCE_BYTES, length - NONCE_BYTES, target, at);

@@ -118,7 +118,7 @@ public final class DataDirectory implements Closeable {
         if (!disk.exists(stamp)) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "%s has no %s, so it is no mq data directory; give the one that a node was started with"
+                    "%s has no %s, so it is not an mq data directory; specify the directory that a node was started with"
                             .formatted(root, STAMP));
         }
         return readStamp(disk, stamp);
@@ -160,7 +160,7 @@ public final class DataDirectory implements Closeable {
         if (Integer.parseInt(format) > FORMAT) {
             throw new StartupException(
                     StartupFailure.NEWER_DATA_FORMAT,
-                    "%s says data format %s, this mq reads up to %d; start the newer mq that wrote it"
+                    "%s has data format %s, but this mq reads up to %d; start the newer mq that wrote it"
                             .formatted(stamp, format, FORMAT));
         }
         return nodeId;
@@ -179,7 +179,7 @@ public final class DataDirectory implements Closeable {
         if (foreign.isPresent()) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "%s is not empty (%s) and has no %s, so it is no mq data directory; choose another --data-dir, or put that file back if a node has stored its data here"
+                    "%s is not empty (%s) and has no %s, so it is not an mq data directory; choose another --data-dir, or restore that file if a node has stored its data here"
                             .formatted(root, foreign.get().getFileName(), STAMP));
         }
     }

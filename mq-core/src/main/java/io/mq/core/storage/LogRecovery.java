@@ -79,7 +79,7 @@ final class LogRecovery {
             throw new CorruptFileException(
                     active.file(),
                     found,
-                    "segment file ends here, a checkpoint has forced %d bytes".formatted(active.size()));
+                    "segment file ends here, but a checkpoint has fsynced %d bytes".formatted(active.size()));
         }
         return found;
     }

@@ -254,7 +254,7 @@ final class LogSegment {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             ByteBuffer bytes = readAt(lease, reserved, ByteBuffer.allocate(RecordBatch.frameSize(header, 0)));
             if (!bytes.slice(0, RecordBatch.HEADER_BYTES).equals(header)) {
-                throw new CorruptFileException(file, reserved, "batch header differs from what the journal has of it");
+                throw new CorruptFileException(file, reserved, "batch header differs from its copy in the journal");
             }
             return check(bytes, reserved, RecordBatch.wrap(header).baseOffset());
         } catch (NoSuchFileException e) {

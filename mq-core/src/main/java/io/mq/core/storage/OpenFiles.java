@@ -42,7 +42,7 @@ public final class OpenFiles implements Closeable {
      */
     void requireNoFailedForce() throws IOException {
         if (failedForce != null) {
-            throw new IOException("an earlier force failed, stored data may be lost; restart to verify", failedForce);
+            throw new IOException("an earlier fsync failed, stored data may be lost; restart to verify", failedForce);
         }
     }
 

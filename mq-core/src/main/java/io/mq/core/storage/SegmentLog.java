@@ -190,7 +190,7 @@ public final class SegmentLog {
             throw new CorruptFileException(
                     segment.file(),
                     segment.reserved(),
-                    "the journal has the batch of offset %d here, the log that of %d".formatted(baseOffset, appended));
+                    "the journal has the batch of offset %d here, but the log expects offset %d".formatted(baseOffset, appended));
         }
         return segment.readPlaced(header);
     }

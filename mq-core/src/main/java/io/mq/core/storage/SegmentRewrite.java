@@ -99,7 +99,7 @@ public final class SegmentRewrite implements Closeable {
         for (RecordBatch batch : slice.batches()) {
             RecordBatch written = form.apply(batch);
             if (written.baseOffset() != batch.baseOffset() || written.nextOffset() != batch.nextOffset()) {
-                throw new IllegalStateException("offset %d got lost".formatted(batch.baseOffset()));
+                throw new IllegalStateException("offset %d was lost in the rewrite".formatted(batch.baseOffset()));
             }
             file.writeFully(written.bytes(), size);
             size = Math.addExact(size, written.sizeInBytes());
@@ -122,7 +122,7 @@ public final class SegmentRewrite implements Closeable {
             RecordBatch batch = RecordBatch.wrap(scanner.batch());
             if (batch.damage().isPresent() || batch.baseOffset() != next) {
                 throw new CorruptFileException(
-                        path, scanner.position(), "batch of offset %d expected after it was written".formatted(next));
+                        path, scanner.position(), "batch of offset %d expected in the rewritten segment".formatted(next));
             }
             next = batch.nextOffset();
         }

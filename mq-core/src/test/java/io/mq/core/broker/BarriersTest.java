@@ -23,11 +23,11 @@ class BarriersTest {
     private volatile boolean refusesAtOnce;
     private final Barriers barriers = new Barriers(new PendingJournal());
 
-    /** Commits when the test says so. */
+    /** A journal whose commands stay pending until the test completes them. */
     private final class PendingJournal implements Journal {
 
         @Override
-        @SuppressWarnings("unchecked") // Barriers are all that it is given.
+        @SuppressWarnings("unchecked") // It only receives barriers.
         public <R> CompletableFuture<R> submit(Command<R> command) {
             assertThat(command).isInstanceOf(BarrierCommand.class);
             CompletableFuture<Boolean> future = new CompletableFuture<>();
@@ -79,7 +79,7 @@ class BarriersTest {
         assertThat(submitted).hasSize(1);
     }
 
-    /** What was committed while the first one was under way is behind it, perhaps. */
+    /** The first barrier may not cover commands that were committed while it was in flight. */
     @Test
     void whoeverComesLaterWaitsForTheNextOneAndSharesIt() {
         CompletableFuture<Void> first = barriers.pass();
@@ -99,7 +99,7 @@ class BarriersTest {
         assertThat(fourth).isCompleted();
     }
 
-    /** As when the leader changes. */
+    /** A barrier fails in this way when the leader changes. */
     @Test
     void oneThatCameToNothingIsTriedAgain() {
         CompletableFuture<Void> passed = barriers.pass();

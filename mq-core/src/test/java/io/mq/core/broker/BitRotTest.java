@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Any bit of any file of a data directory is turned over: a wrong message is never delivered, nor one left out. */
+/** Flips bits in the files of a data directory, and checks that no message is delivered corrupt or silently skipped. */
 @Tag("slow")
 class BitRotTest {
 
@@ -91,9 +91,9 @@ class BitRotTest {
         }
     }
 
-    /** Answers 1 where a message cannot be read, else 0. */
+    /** Returns 1 if any message is unreadable, and 0 otherwise. */
     private int readAll(SegmentLog log, Path damaged, String when) throws Exception {
-        // The last round of the journal cannot be told from a write that the power cut off.
+        // Corruption in the journal's last block is indistinguishable from a write torn by a power failure.
         int end = (int) log.end();
         boolean isJournal = damaged.toString().endsWith(".journal");
         assertThat(end).as(when).isIn(MESSAGES, isJournal ? MESSAGES - 1 : MESSAGES);

@@ -231,7 +231,7 @@ class BrokerCloseTest {
         assertThat(fixture.fetch("t", 0, 0)).containsExactly("m");
     }
 
-    /** The last checkpoint forces segments; a force on an interrupted thread closes the file and fails. */
+    /** The final checkpoint fsyncs segments, and an fsync on an interrupted thread closes the file and fails. */
     @Test
     void interruptOfTheClosingThreadHarmsNothing() throws IOException {
         List<CompletableFuture<Published>> futures = new ArrayList<>();

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A whole broker on a real directory, with small files and quick upkeep, that can be stopped and started again. */
+/** A complete, restartable broker with small files and short maintenance intervals. */
 public final class BrokerFixture implements AutoCloseable {
 
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -60,19 +60,19 @@ public final class BrokerFixture implements AutoCloseable {
         set("mq.storage.free-bytes-min", "0");
     }
 
-    /** Changes a setting, for the next start. */
+    /** Changes a setting. The change takes effect at the next start. */
     public BrokerFixture set(String key, String value) {
         settings.put(key, value);
         return this;
     }
 
-    /** Says who leads, from the next start on. */
+    /** Sets the leadership that the broker uses from its next start. */
     BrokerFixture ledBy(Leadership newLeadership) {
         leadership = newLeadership;
         return this;
     }
 
-    /** Says who is told of what the broker does, from the next start on. */
+    /** Sets the listener that the broker uses from its next start. */
     BrokerFixture toldTo(BrokerListener newListener) {
         listener = newListener;
         return this;
@@ -103,7 +103,7 @@ public final class BrokerFixture implements AutoCloseable {
         return broker;
     }
 
-    /** Has the next start find another checkpoint. */
+    /** Replaces the checkpoint that the next start loads. */
     void replace(StateImage checkpoint) {
         store = new InMemoryCheckpointStore(checkpoint);
     }
@@ -124,7 +124,10 @@ public final class BrokerFixture implements AutoCloseable {
         broker.topics().create(topic, partitions, TopicConfig.DEFAULTS).join();
     }
 
-    /** Deletes a topic as 0.3.0 did, whatever queues need of it. Deletions stay so until the next start. */
+    /**
+     * Deletes a topic as 0.3.0 did, even if queue groups still need its messages. Later deletions behave the same way
+     * until the next start.
+     */
     public void deleteWithoutPreparation(String topic) {
         broker.topics().beforeDeletion(any -> CompletableFuture.completedFuture(null));
         broker.topics().delete(topic).join();
@@ -175,7 +178,7 @@ public final class BrokerFixture implements AutoCloseable {
                         new SubscribeRequest(topic, group, consumerId, "test", OptionalInt.empty(), start), subscriber);
     }
 
-    /** Closes in good order and starts again. */
+    /** Shuts the broker down cleanly and starts it again. */
     public Broker restart() throws IOException {
         broker.close();
         return start();

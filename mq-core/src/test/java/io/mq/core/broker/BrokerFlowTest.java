@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients do with a broker, on a real disk. */
+/** Tests common client operations against a broker on a real disk. */
 class BrokerFlowTest {
 
     @TempDir

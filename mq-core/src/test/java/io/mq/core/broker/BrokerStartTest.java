@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker that cannot start says why, and leaves everything as it was. */
+/** A broker that cannot start reports the cause and changes no data. */
 class BrokerStartTest {
 
     @TempDir

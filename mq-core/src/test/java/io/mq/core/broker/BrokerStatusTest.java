@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How a broker feels when its disk or its checkpoint store is ill. */
+/** Tests the health that a broker reports when its disk or checkpoint store fails. */
 class BrokerStatusTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -72,7 +72,7 @@ class BrokerStatusTest {
         failForces(".journal");
         BrokerException inDoubt = publishRefused();
         assertThat(inDoubt.reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
-        assertThat(inDoubt).hasMessageContaining("it may be committed");
+        assertThat(inDoubt).hasMessageContaining("may or may not have been committed");
         BrokerException refused = publishRefused();
         assertThat(refused.reason()).isEqualTo(Reason.JOURNAL_FAILED);
         assertThat(refused).hasMessageContainingAll("Input/output error", "until mq is restarted");

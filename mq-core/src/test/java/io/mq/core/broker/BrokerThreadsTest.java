@@ -16,7 +16,7 @@ class BrokerThreadsTest {
 
     private final BrokerThreads threads = BrokerThreads.start(2, new MemoryAccount(Share.LARGE_READS, 1));
 
-    /** The data directory is given back afterwards: nothing of this broker may touch it by then. */
+    /** The data directory is unlocked after the stop, so no thread of this broker may still be using it. */
     @Test
     void stopWaitsForWhatRunsEvenWhereTheCallerIsInterrupted() {
         CountDownLatch isDone = new CountDownLatch(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compressed batches are looked into where their topic asks for it, and nowhere else. */
+/** The broker validates the content of compressed batches only if their topic enables validation. */
 @Tag("slow")
 class CompressedBatchesTest {
 

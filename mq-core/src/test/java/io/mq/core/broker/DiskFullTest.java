@@ -24,13 +24,13 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The disk has no more room from some moment on, each one in turn; and then it has room again. */
+/** Simulates a full disk at each point of a workload in turn, and then frees space again. */
 class DiskFullTest {
 
     private static final int MESSAGES = 150;
     private static final int AFTER_FULL = 12;
 
-    /** A shard and what it has acknowledged. */
+    /** A shard and the messages that it has acknowledged. */
     private static final class Life {
 
         private final SimulatedDisk disk = new SimulatedDisk();
@@ -80,7 +80,7 @@ class DiskFullTest {
             }
         }
 
-        /** Publishes and commits, with a checkpoint now and then, and stops soon after the first refusal. */
+        /** Publishes and commits, with periodic checkpoints, and stops soon after the first rejected request. */
         void run() throws IOException {
             int stopAt = MESSAGES;
             for (int i = 0; i < stopAt; i++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Below the high-water mark nothing is published, all else goes on, and it ends by itself. */
+/** When free space is below the minimum, only publishing stops. It resumes automatically once space is available. */
 class DiskSpaceTest {
 
     private static final long ENOUGH = 1L << 40;
@@ -34,7 +34,7 @@ class DiskSpaceTest {
     private final ReportedDisk disk = new ReportedDisk();
     private BrokerFixture fixture;
 
-    /** A real disk that reports as much free space as a test says. */
+    /** A real disk whose reported free space is set by the test. */
     private static final class ReportedDisk extends ForwardingDisk {
 
         private volatile long usableBytes = ENOUGH;
@@ -151,7 +151,7 @@ class DiskSpaceTest {
         assertThat(fixture.broker().status().usableDiskBytes()).isEqualTo(1_048_575);
     }
 
-    /** The disk still reports what it had when it was last looked at. */
+    /** The disk keeps reporting the same free space as at the last check. */
     @Test
     void producerThatIsFasterThanTheLooksAtTheDiskIsStopped() {
         disk.usableBytes = 2 << 20;
@@ -164,7 +164,7 @@ class DiskSpaceTest {
             }
         });
         assertThat(refusal.reason()).isEqualTo(Reason.DISK_FULL);
-        // Two looks later, what was taken has reached the disk, and the disk says what is left.
+        // After two more checks, the broker assumes that the reported free space reflects the accepted messages.
         Awaitility.await()
                 .ignoreExceptions()
                 .until(() -> fixture.publish("t", "again").offset() > 0);

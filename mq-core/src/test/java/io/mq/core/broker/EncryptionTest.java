@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A broker that was given a master key. */
+/** Tests a broker that is configured with a master key. */
 class EncryptionTest {
 
     private static final String KEY = "00".repeat(32);
@@ -99,7 +99,7 @@ class EncryptionTest {
                 .join();
     }
 
-    /** What is in the data directory; the names of files change while a node runs. */
+    /** Returns the files in the data directory. Files can be renamed while the node runs. */
     private Map<String, byte[]> files() {
         return files("");
     }
@@ -125,7 +125,7 @@ class EncryptionTest {
                 .toList();
     }
 
-    /** All batches as the segments have them. */
+    /** Returns all batches as they are stored in the segments. */
     private List<RecordBatch> stored() {
         List<RecordBatch> batches = new ArrayList<>();
         files(".log").values().forEach(content -> {
@@ -191,7 +191,7 @@ class EncryptionTest {
                 .batches();
     }
 
-    /** All that a subscriber to whole batches is sent, of which it keeps nothing. */
+    /** Returns a copy of all bytes that are delivered to a subscriber of whole batches. */
     private ByteBuffer subscribed() {
         ByteBuffer all = ByteBuffer.allocate(1 << 20);
         List<Long> ends = new CopyOnWriteArrayList<>();
@@ -352,7 +352,7 @@ class EncryptionTest {
         assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly(MARKER);
     }
 
-    /** A killed node's journal has what no checkpoint has yet. */
+    /** The journal of a killed node contains commands that no checkpoint covers yet. */
     @Test
     void keyThatTheJournalAloneKnowsOfIsRequiredToo() throws Exception {
         fixture.start();

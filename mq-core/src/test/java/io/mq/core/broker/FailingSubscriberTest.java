@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A subscriber that fails harms itself and nobody else. */
+/** A failing subscriber does not affect other subscribers. */
 class FailingSubscriberTest {
 
     @TempDir
@@ -62,7 +62,7 @@ class FailingSubscriberTest {
         return new SubscribeRequest("t", "g", consumer, "", OptionalInt.empty(), StartPosition.EARLIEST);
     }
 
-    /** As an edge whose connection breaks in the middle of a message, so that its end cannot be told either. */
+    /** Simulates a connection that breaks in the middle of a message, so that reporting the end fails too. */
     private static final class Broken implements MessageSubscriber {
 
         @Override

@@ -39,7 +39,7 @@ class FetchTest {
     void startBroker() {
         fixture = new BrokerFixture(temporary.resolve("data"))
                 .set("mq.retention.interval", "100ms")
-                // Damage on the disk is to be met.
+                // Disable the tail cache, so that reads hit the corruption on disk.
                 .set("mq.delivery.tail-bytes-max", "0");
         fixture.start();
         fixture.create("t", 1);

@@ -35,7 +35,7 @@ class GroupRegistryTest {
         catalog.close();
     }
 
-    /** The groups that each shard has a record of, once it has been told. */
+    /** Propagates the catalog's groups, and returns the names of the groups that each shard then has. */
     private List<List<String>> spread() {
         shards.passBarriers().join();
         registry.spread();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Where a group begins is decided once, whoever reads for it afterwards and wherever that one would begin. */
+/** A group's initial offsets are chosen once. The start positions of later members do not change them. */
 @Tag("slow")
 class GroupStartTest {
 
@@ -265,7 +265,7 @@ class GroupStartTest {
         }
     }
 
-    /** Has the journal stop between the force of commands and their effect. */
+    /** Pauses the journal after it has fsynced commands and before it applies them. */
     private static final class HeldJournal implements BrokerListener {
 
         private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);

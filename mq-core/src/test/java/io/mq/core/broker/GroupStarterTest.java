@@ -28,7 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that has just come to lead the catalog, and follows in the shard that has the topic's other partition. */
+/**
+ * Tests a node that has just become the catalog's leader, and is a follower in the shard of the topic's other
+ * partition.
+ */
 class GroupStarterTest {
 
     private static final Topic TOPIC =
@@ -57,7 +60,7 @@ class GroupStarterTest {
                     new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),
             new GroupSequencer());
 
-    /** Each time partitions were said to have an offset, these. */
+    /** The partitions of each notification that offsets were stored. */
     private final Queue<Collection<Integer>> stored = new ConcurrentLinkedQueue<>();
 
     @BeforeEach

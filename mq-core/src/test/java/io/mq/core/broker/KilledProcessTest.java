@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real process with a real broker, killed while it publishes. */
+/** Kills a real broker process while it is publishing. */
 @Tag("slow")
 class KilledProcessTest {
 
@@ -47,7 +47,7 @@ class KilledProcessTest {
         fixture.close();
     }
 
-    /** Reads so many lines, or all that are left where the process has ended. */
+    /** Reads up to {@code linesMax} lines, or until the output ends, and returns the last offset read. */
     private static long lastOffset(BufferedReader output, int linesMax) throws IOException {
         long last = -1;
         String line = output.readLine();
@@ -69,7 +69,7 @@ class KilledProcessTest {
             assertThat(catchThrowableOfType(StartupException.class, fixture::start)
                             .failure())
                     .isEqualTo(StartupFailure.DATA_DIRECTORY_IN_USE);
-            // The process's own method would close the output with what is left in it.
+            // Process.destroyForcibly() would close the output stream and discard the unread lines.
             process.toHandle().destroyForcibly();
             process.waitFor();
             acknowledged = Math.max(ACKNOWLEDGED_MIN, lastOffset(output, Integer.MAX_VALUE) + 1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only a node that leads has subscribers. */
+/** Only the leader serves subscribers. */
 class LeadingTest {
 
     private final KnownLeadership leadership = new KnownLeadership();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every limit is reached, which is fine, and gone past, which is refused with its key and changes nothing. */
+/** A request at a limit succeeds. A request over the limit fails with the setting's key and changes nothing. */
 class LimitsTest {
 
     @TempDir
@@ -362,7 +362,7 @@ class LimitsTest {
                 .join();
     }
 
-    /** A limit that is added needs a test here. */
+    /** Every new limit needs a test in this class. */
     @Test
     void thereAreNoOtherLimits() {
         assertThat(Settings.all())

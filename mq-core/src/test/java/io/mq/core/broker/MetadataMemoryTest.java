@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Products of limits that each hold by themselves. */
+/** Tests metadata that stays within every count limit, but exceeds the memory share because the counts multiply. */
 class MetadataMemoryTest {
 
     private static final int PARTITIONS = 8;
@@ -59,7 +59,10 @@ class MetadataMemoryTest {
         fixture.close();
     }
 
-    /** A periodic measurement during a command counts it twice until the next one. A refusal measures again. */
+    /**
+     * Triggers a new measurement by provoking a rejection. A periodic measurement that runs during a command counts
+     * that command twice until the next measurement.
+     */
     private void measureMetadata() {
         MemoryAccount account = broker.memory().account(Share.METADATA);
         account.charge(account.limit());

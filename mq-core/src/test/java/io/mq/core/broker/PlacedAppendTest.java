@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Large appends are on disk once, in their segment; the journal refers to them. */
+/** Large appends are written only once, directly to their segment. The journal stores a reference to them. */
 class PlacedAppendTest {
 
     private static final PartitionId PARTITION = new PartitionId(1, 0);

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The power fails at every single operation on the disk, and everything acknowledged is there afterwards. */
+/** Simulates a power failure at every disk operation, and checks that all acknowledged data survives. */
 @Tag("slow")
 class PowerCutTest {
 
-    /** The time grows with the square of this number. */
+    /** The test's duration grows with the square of this number. */
     private static final int RECORDS = Integer.getInteger("mq.test.records", 500);
 
     private static final long SEED = 20_261_124;

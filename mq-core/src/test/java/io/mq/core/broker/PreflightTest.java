@@ -14,7 +14,7 @@ class PreflightTest {
 
     @Test
     void nodeNeedsTwoClusterPortsAndNoThird() {
-        // Others may have a port before the one that the system gives.
+        // Retry, because another process may be using a port just below the one that the OS assigns.
         await().ignoreExceptions().untilAsserted(() -> {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = taken.getLocalPort();

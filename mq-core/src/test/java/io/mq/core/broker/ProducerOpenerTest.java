@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A catalog and another shard, whose journals are of their own. */
+/** Uses a catalog and a second shard, each with its own journal. */
 class ProducerOpenerTest {
 
     private static final long PRODUCER = 7;
@@ -120,7 +120,7 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(10);
     }
 
-    /** As on a node that is behind: the later life looks like one that the catalog has forgotten. */
+    /** On a lagging node, a newer epoch looks like one that the catalog has expired. */
     @Test
     void lifeThatThisNodeHasYetToHearOfIsNotEnded() {
         other.data().journal().submit(life(9)).join();
@@ -134,7 +134,7 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(9);
     }
 
-    /** As where a client has given up on its stream, and its next one was faster. */
+    /** This happens when a client abandons a stream and its next stream opens faster. */
     @Test
     void lifeThatBeginsSlowlyDoesNotEndTheNextOne() {
         way.hold();
@@ -148,7 +148,7 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(2);
     }
 
-    /** As where an opening that its client has given up on comes by another node, and late. */
+    /** This happens when an open request that the client has abandoned arrives late through another node. */
     @Test
     void lifeThatIsToFollowAnEarlierOneDoesNotBegin() {
         assertThat(opener.open(TOPIC, after(0)).join().epoch()).isEqualTo(1);

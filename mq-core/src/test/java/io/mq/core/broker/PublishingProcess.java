@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** A process of its own that publishes until it is killed, and prints the offset of each acknowledged message. */
+/** A separate process that publishes until it is killed, and prints the offset of each acknowledged message. */
 final class PublishingProcess {
 
     private static final int UNDER_WAY_MAX = 50;

@@ -43,12 +43,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands are those that version 0.3.0 journaled: it kept every reason that fitted its partition. */
+/**
+ * Uses commands as version 0.3.0 journaled them. That version kept every failure reason that fit its partition's limit.
+ */
 class RecoveryMemoryTest {
     private static final int GROUPS = 10;
     private static final int MESSAGES = 500;
 
-    /** Has room for 1 MiB of state. */
+    /** A heap size that allows 1 MiB of state. */
     private static final long SMALL_HEAP = 4 << 20;
 
     private static final JournalConfig JOURNAL = new JournalConfig(4 << 20, 1 << 20, 1 << 20, 1 << 20);

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Parts of a data directory that do not belong together are refused; a sound one is recovered as often as it takes. */
+/** Recovery rejects a data directory whose parts do not belong together. Recovery of an intact one can be repeated. */
 class RecoveryTest {
 
     private static final int MESSAGES = 200;
@@ -29,7 +29,7 @@ class RecoveryTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
 
-    /** As it was half way. */
+    /** The checkpoint from halfway through the setup. */
     private StateImage earlierCheckpoint;
 
     private SimulatedDisk earlierDisk;

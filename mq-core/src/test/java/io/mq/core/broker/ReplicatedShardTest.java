@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three replicas of a shard on a log that they have in common, while leaders change, replicas lag, take checkpoints of their own,
- * take over those of the leader, lose their disks, and lose power at any operation, and a producer sends again what it has no
- * answer for: in the end all hold what was acknowledged, once, in the same bytes.
+ * Runs three replicas of a shard on a shared log. Leaders change, and replicas lag, take checkpoints, install the
+ * leader's snapshots, lose their disks and lose power at random operations. A producer retries unacknowledged batches.
+ * In the end, all replicas must hold each acknowledged message exactly once, in identical bytes.
  */
 @Tag("slow")
 class ReplicatedShardTest {
@@ -47,14 +47,14 @@ class ReplicatedShardTest {
     private static final int RECORDS_EACH_STEP = 12;
     private static final int SEEDS = 200;
 
-    /** What a power cut left. */
+    /** The data that survived a power failure. */
     private record Remains(SimulatedDisk disk, StateImage checkpoint) {}
 
     private static final class Replica {
 
         private final SimulatedRaftLog log;
 
-        /** All that happens on its disks. */
+        /** All operations on this replica's disks. */
         private final List<String> trace = Collections.synchronizedList(new ArrayList<>());
 
         private SimulatedDisk disk;
@@ -83,7 +83,7 @@ class ReplicatedShardTest {
             trace.add(operation + " " + path);
         }
 
-        /** Something that writes to the disk. */
+        /** An action that writes to the disk. */
         private interface Work {
             void run() throws IOException;
         }
@@ -99,7 +99,7 @@ class ReplicatedShardTest {
             losePowerWhile(120, random, () -> install(other, random));
         }
 
-        /** Loses power at one of the operations on the way, or at the end. */
+        /** Loses power at a random disk operation during the work, or after the work. */
         private void losePowerWhile(int operationsMax, Random random, Work work) throws IOException {
             int[] operations = {random.nextInt(operationsMax)};
             Remains[] remains = new Remains[1];
@@ -122,12 +122,12 @@ class ReplicatedShardTest {
             return new Remains(disk.afterPowerCut(Survival.SOME, random), store.load());
         }
 
-        /** Has its state replaced by the other's last checkpoint, where that is ahead. */
+        /** Installs the other replica's last checkpoint as a snapshot, if it is ahead of this replica. */
         void install(Replica other, Random random) throws IOException {
             try (OutgoingSnapshot sent = other.fixture.data().checkpointer().openSnapshot()) {
                 IncomingSnapshot received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
                 if (random.nextBoolean()) {
-                    // The other goes on meanwhile, and may not delete what is being fetched.
+                    // The sender keeps running, and must not delete the files that are being fetched.
                     other.fixture.data().checkpoint();
                     received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
                 }
@@ -138,7 +138,7 @@ class ReplicatedShardTest {
             }
         }
 
-        /** What an earlier attempt had fetched may have been torn by a power cut. */
+        /** A power failure may have torn the files that an earlier attempt fetched. */
         private LogPosition installOrFetchAgain(OutgoingSnapshot sent, IncomingSnapshot received, Random random)
                 throws IOException {
             try {
@@ -155,7 +155,10 @@ class ReplicatedShardTest {
             start(new Remains(new SimulatedDisk(), StateImage.EMPTY));
         }
 
-        /** What a last checkpoint leaves of the segments. Those of deleted topics may go as late as the next start. */
+        /**
+         * Returns the segments that remain after a final checkpoint. Segments of deleted topics may stay on disk until
+         * the next start.
+         */
         Map<Path, ByteBuffer> segments() throws IOException {
             fixture.data().checkpoint();
             for (SegmentLog log : fixture.data().state().logs().all()) {
@@ -184,7 +187,7 @@ class ReplicatedShardTest {
         });
     }
 
-    /** Or a seed that has failed could not be looked into. */
+    /** Otherwise a failing seed could not be reproduced. */
     @Test
     void aSeedDoesTheSameEachTime() {
         Seeds.forEach(5, random -> {
@@ -193,7 +196,7 @@ class ReplicatedShardTest {
         });
     }
 
-    /** @return what has happened on the disks of each replica */
+    /** Returns the disk operations of each replica. */
     private static List<List<String>> run(Random random) throws Exception {
         SimulatedRaftLog log = new SimulatedRaftLog();
         List<Replica> replicas = new ArrayList<>();
@@ -291,7 +294,7 @@ class ReplicatedShardTest {
                 replica.install(leader, random);
             }
             default -> {
-                // It lags.
+                // The replica lags.
             }
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups are moved through the whole broker. */
+/** Tests seeks against a complete broker. */
 class SeekTest {
 
     private static final int MESSAGES = 10;
@@ -138,14 +138,15 @@ class SeekTest {
         assertThat(committed("t", 0)).hasValue(0);
     }
 
-    /** A consumer commits all the time; each time it has been sent everything, the group is moved back to the beginning. */
+    /**
+     * A consumer commits continuously. Whenever it has received all messages, the group seeks back to the beginning.
+     */
     @Test
     @Tag("slow")
     void noCommitOfWhatWasSentBeforeGetsPastASeek() {
         RecordingSubscriber subscriber = new RecordingSubscriber(0);
         Subscription subscription = fixture.join("g", "c1", "t", subscriber);
-        // Before any seek everything may be committed, also what has not been sent: the first round would prove
-        // nothing.
+        // Before the first seek, even undelivered offsets may be committed, so the first round would prove nothing.
         seek("t", OptionalInt.of(0), StartPosition.EARLIEST);
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A start deletes nothing but what a recorded deletion names, whichever parts of the directory are missing or old. */
+/**
+ * Startup deletes only data whose deletion was recorded, even if parts of the data directory are missing or outdated.
+ */
 class ShardConsistencyTest {
 
     private static final Path JOURNAL = ShardDataFixture.ROOT.resolve("journal");
@@ -77,7 +79,7 @@ class ShardConsistencyTest {
         }
     }
 
-    /** As 0.3.0 leaves a directory. */
+    /** Makes the directory look like one written by 0.3.0, which had no watermarks. */
     private void deleteWatermarks() throws IOException {
         for (Path file : disk.list(SHARD)) {
             if (!file.endsWith("topics")) {

@@ -32,17 +32,22 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A shard on whatever disk, with small files, so that everything that happens in a long life happens soon. */
+/** A shard on any disk. Its files are small, so that even a short test rolls segments and recycles journal files. */
 public final class ShardDataFixture implements AutoCloseable {
 
     public static final Path ROOT = Path.of("/mq");
     public static final int SEGMENT_BYTES = 4096;
     public static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** Every process has salts of its own, as a recycled journal file must not meet its former one again. */
+    /**
+     * Gives each simulated process different salts, because a recycled journal file must not reuse its previous salt.
+     */
     private static final AtomicLong PROCESSES = new AtomicLong();
 
-    /** A fifth of the appends of a {@link Workload} are large enough to be placed, alone or together. */
+    /**
+     * A fifth of the appends of a {@link Workload} are large enough, alone or together, to be written directly to their
+     * segments.
+     */
     private static final int PLACED_BYTES_MIN = 300;
 
     private static final JournalConfig JOURNAL = new JournalConfig(32 << 10, 8 << 10, 1 << 20, PLACED_BYTES_MIN);
@@ -65,12 +70,12 @@ public final class ShardDataFixture implements AutoCloseable {
         return open(disk, 0, store, journal, openFilesMax, noKeys());
     }
 
-    /** A new shard of this number, on a disk of its own. */
+    /** Creates a shard with the given number on its own disk. */
     static ShardDataFixture ofShard(int shard) {
         return open(new SimulatedDisk(), shard, new InMemoryCheckpointStore(), JOURNAL, 64, noKeys());
     }
 
-    /** A new shard of a node that was given master keys. */
+    /** Creates a shard on a node that has master keys. */
     static ShardDataFixture with(Keyring keyring) {
         return open(new SimulatedDisk(), 0, new InMemoryCheckpointStore(), JOURNAL, 64, keyring);
     }
@@ -88,7 +93,7 @@ public final class ShardDataFixture implements AutoCloseable {
         return open(new ShardDataConfig(journal, openFilesMax, 0), platform, directory, shard, store, journals);
     }
 
-    /** With a journal from elsewhere. */
+    /** Opens a shard with the given journal source. */
     public static ShardDataFixture open(Disk disk, CheckpointStore store, JournalSource journals) {
         DataDirectory directory = DataDirectory.open(disk, ROOT, () -> "n1", NOW);
         return open(new ShardDataConfig(JOURNAL, 64, 0), platform(disk, noKeys()), directory, 0, store, journals);
@@ -165,7 +170,7 @@ public final class ShardDataFixture implements AutoCloseable {
         return data.state().logs().find(partition).orElseThrow();
     }
 
-    /** The payloads of a log from its start to its end, each checked on the way. */
+    /** Reads, verifies and returns all payloads of a log. */
     public static List<String> payloads(SegmentLog log) {
         List<String> payloads = new ArrayList<>();
         LogCursor cursor = new LogCursor(log.start());
@@ -196,7 +201,7 @@ public final class ShardDataFixture implements AutoCloseable {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Closes in good order, without a last checkpoint. */
+    /** Shuts down cleanly, without a final checkpoint. */
     @Override
     public void close() throws IOException {
         data.close();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What readers of the log get of filtered and expired messages. A message's payload begins with its offset. */
+/** Tests how log consumers skip filtered and expired messages. Each payload begins with the message's offset. */
 @Tag("slow")
 class SiftedReadingTest {
 
@@ -111,7 +111,7 @@ class SiftedReadingTest {
                 .join();
     }
 
-    /** Reads the bytes as a client does; what is wrong with them ends its subscription. */
+    /** Parses the bytes as a client does. Invalid bytes end the subscription. */
     private static final class BatchReader implements Subscriber {
         final List<Long> offsets = new CopyOnWriteArrayList<>();
         final int credit;
@@ -271,7 +271,7 @@ class SiftedReadingTest {
         publish(compression, List.of(BRIEF, BRIEF));
         List<Long> alive = List.of(2L, 4L, 5L, 406L, 407L);
 
-        // The second time, the log has forgotten what the producer declared.
+        // After the restart, the log no longer remembers what the producer declared.
         for (int start = 0; start < 2; start++) {
             assertSubscriberGets("", alive);
             consume("", 1).awaitOffsets(alive);
@@ -298,7 +298,7 @@ class SiftedReadingTest {
         assertThat(fetchBatches(0)).isEmpty();
     }
 
-    /** Only a false declaration shows that the records were not read. */
+    /** Only a false declaration can prove that the broker did not read the records. */
     @Test
     void batchThatIsDeclaredWithoutATtlStaysUnread() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("k", "0 ", BRIEF)));

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The way to a shard on which one command can be overtaken by others. */
+/** A journal wrapper that can delay one command, so that later commands overtake it. */
 final class SlowJournal implements Journal {
 
     private final Journal journal;
@@ -24,7 +24,7 @@ final class SlowJournal implements Journal {
         this.journal = journal;
     }
 
-    /** The next command waits. */
+    /** Delays the next command until {@link #release} is called. */
     synchronized void hold() {
         isHolding = true;
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a later stage could not hold unchanged is refused before it is journaled. */
+/** A command that a later stage could not store unchanged is rejected before it is journaled. */
 class StorableCommandsTest {
 
     @TempDir

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server's clock is put back or ahead while it is in use. */
+/** Moves the clock of a running server backward and forward. */
 @Tag("slow")
 class TurnedClockTest {
 
     private static final long PRODUCER = 7;
 
-    /** In which what is done now and then is done a few times. */
+    /** Long enough for the periodic maintenance tasks to run several times. */
     private static final Duration UPKEEP = Duration.ofMillis(500);
 
     private BrokerFixture fixture;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a broker does without being asked. */
+/** Tests the broker's periodic maintenance tasks. */
 @Tag("slow")
 class UpkeepTest {
 

@@ -43,30 +43,30 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 
 /**
- * A seeded mixture of everything that a shard does, with a model of what must be there afterwards: all that was
- * acknowledged, perhaps some of what was under way, in its order, and nothing else.
+ * A seeded random mix of all shard operations, with a model of the expected state. The shard must contain all
+ * acknowledged commands, possibly a prefix of the in-flight commands, and nothing else.
  */
 final class Workload {
 
-    /** The one producer that numbers what it sends. */
+    /** The id of the only idempotent producer. */
     private static final long PRODUCER = 7;
 
     private final Random random;
 
-    /** Commands submitted at once at the most: they share rounds of the journal. */
+    /** The maximum number of commands that are submitted together and can share a group commit. */
     private static final int BURST_MAX = 8;
 
-    /** What is expected after each command that may have taken effect, oldest first; the first is acknowledged. */
+    /** The expected state after each command that may have taken effect, oldest first. The first is acknowledged. */
     private final Deque<Model> expected = new ConcurrentLinkedDeque<>(List.of(new Model()));
 
-    /** What is submitted together. */
+    /** The commands that will be submitted together. */
     private final List<Command<?>> burst = new ArrayList<>();
 
     private final List<CompletableFuture<?>> underWay = new ArrayList<>();
 
     private int records;
 
-    /** What a producer sends, again and again, until it is answered; null where there is nothing. */
+    /** The append that the producer retries until it gets a response, or null if there is none. */
     private Supplier<AppendCommand> unanswered;
 
     private long unansweredOffset;
@@ -173,7 +173,7 @@ final class Workload {
         }
     }
 
-    /** Runs until so many records are acknowledged. */
+    /** Runs until the given number of records is acknowledged. */
     void run(ShardDataFixture fixture, int recordCount) throws Exception {
         while (records < recordCount) {
             int steps = random.nextInt(4) == 0 ? 1 + random.nextInt(BURST_MAX) : 1;
@@ -192,7 +192,7 @@ final class Workload {
         underWay.clear();
     }
 
-    /** Waits for all that is under way and answers why the failed ones failed, in their order. */
+    /** Waits for all in-flight commands, and returns the reasons of those that failed, in order. */
     List<Reason> failures() {
         List<Reason> reasons = new ArrayList<>();
         for (CompletableFuture<?> each : underWay) {
@@ -242,7 +242,7 @@ final class Workload {
         if (next.topics.containsKey(name)) {
             return;
         }
-        // The id is the shard's to give; the model learns it from the next expected one.
+        // The shard assigns topic ids in sequence, so the model can predict the next one.
         int id = topicIds++;
         Topic topic = new Topic(
                 id, name, partitions, TopicConfig.DEFAULTS, ShardDataFixture.SEGMENT_BYTES, ShardDataFixture.NOW);
@@ -302,7 +302,7 @@ final class Workload {
         submit(next, new CommitOffsetCommand(group, partition, offset, "note", ShardDataFixture.NOW));
     }
 
-    /** In all partitions of a topic at once. */
+    /** Seeks in all partitions of a topic at once. */
     private void seek(Model next) {
         Topic topic = anyTopic(next);
         String group = "g" + random.nextInt(3);
@@ -332,9 +332,9 @@ final class Workload {
     }
 
     /**
-     * Has the numbered producer publish a batch and not hear what has become of it.
+     * Publishes a batch from the idempotent producer, which does not learn the outcome.
      *
-     * @param silence has the journal leave the next command in doubt
+     * @param silence makes the outcome of the journal's next command unknown
      */
     void publishUnanswered(ShardDataFixture fixture, Runnable silence) throws Exception {
         if (expected.getLast().epoch == 0) {
@@ -363,9 +363,9 @@ final class Workload {
     }
 
     /**
-     * Has it publish that batch again, and once more after the answer.
+     * Retries the unacknowledged batch, and sends it once more after the response.
      *
-     * @return whether it was stored the first time
+     * @return whether the original attempt had stored the batch
      */
     boolean retry(ShardDataFixture fixture) {
         Journal journal = fixture.data().journal();
@@ -381,7 +381,10 @@ final class Workload {
         burst.add(command);
     }
 
-    /** The journal is held meanwhile: which commands share a round is for the seed to say, not for the threads. */
+    /**
+     * Pauses the journal while submitting, so that the seed and not thread timing decides which commands share a group
+     * commit.
+     */
     private void submitBurst(ShardDataFixture fixture) {
         Journal journal = fixture.data().journal();
         CompletableFuture<Void> isComplete = new CompletableFuture<>();
@@ -393,7 +396,7 @@ final class Workload {
         isComplete.complete(null);
     }
 
-    /** Compares what a shard holds with what was acknowledged. */
+    /** Checks the shard's state against the acknowledged commands. */
     void verify(ShardDataFixture found, Supplier<String> when) {
         List<Model> possible = List.copyOf(expected);
         if (possible.stream().noneMatch(model -> model.matches(found))) {
@@ -402,7 +405,7 @@ final class Workload {
         }
     }
 
-    /** Recovers from what was found and compares it with what was acknowledged. */
+    /** Recovers from the given disk and checkpoint, and checks the state against the acknowledged commands. */
     void verify(SimulatedDisk found, StateImage checkpoint, Supplier<String> when) {
         verify(found, new InMemoryCheckpointStore(checkpoint), when);
     }

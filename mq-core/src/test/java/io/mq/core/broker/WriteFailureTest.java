@@ -27,17 +27,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The disk answers one operation with an I/O error, each one in turn; nothing acknowledged is lost. */
+/** Fails each disk operation in turn with an I/O error, and checks that no acknowledged data is lost. */
 @Tag("slow")
 class WriteFailureTest {
 
     private static final int RECORDS = 120;
     private static final long SEED = 20_261_125;
 
-    /** What changes the content of a file, or claims that it is safe. */
+    /** The operations that change a file's content or make it durable. */
     private static final Set<Operation> ON_CONTENT = EnumSet.of(Operation.WRITE, Operation.FORCE, Operation.TRUNCATE);
 
-    /** Fails the n-th operation and notes what is done to its file afterwards. */
+    /** Fails the n-th operation, and records later operations on the same file. */
     private static final class FailingOnce implements Hook {
 
         private final int failing;
@@ -63,7 +63,7 @@ class WriteFailureTest {
             }
         }
 
-        /** A file that is being prepared matters only once it is needed; names can be tried again. */
+        /** A failure in a spare file matters only once the file is needed, and directory operations can be retried. */
         boolean mattersForEver() {
             return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare");
         }
@@ -79,7 +79,7 @@ class WriteFailureTest {
     private int healthy;
     private int poisoned;
 
-    /** Hundreds of failures are made here, and each is logged with its stack. */
+    /** This test causes hundreds of failures, and each would be logged with its stack trace. */
     @BeforeAll
     static void silenceLog() {
         LOGGER.setLevel(Level.OFF);
@@ -133,7 +133,7 @@ class WriteFailureTest {
         try {
             workload.run(fixture, RECORDS);
         } catch (ExecutionException | IOException e) {
-            // A checkpoint that came after a command of the same burst had failed learns only that.
+            // If a command of the same burst failed first, the checkpoint only sees that the journal has failed.
             assertThat(e)
                     .as(hook.toString())
                     .satisfiesAnyOf(

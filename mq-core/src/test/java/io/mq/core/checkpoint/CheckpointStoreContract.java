@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@link CheckpointStore} promises; every implementation passes this. */
+/** The contract tests that every {@link CheckpointStore} implementation must pass. */
 public abstract class CheckpointStoreContract {
 
     private static final Instant TIME = Instant.ofEpochMilli(1_767_225_600_123L);
@@ -64,7 +64,7 @@ public abstract class CheckpointStoreContract {
 
     private CheckpointStore store;
 
-    /** Opens the store in a directory, which does not exist at first; opening it again finds what was saved. */
+    /** Opens the store in a directory that does not exist at first. Reopening it must find the saved state. */
     protected abstract CheckpointStore open(Path directory) throws IOException;
 
     @BeforeEach
@@ -82,7 +82,7 @@ public abstract class CheckpointStoreContract {
         store = open(temporary.resolve("checkpoint"));
     }
 
-    /** Saves, and compares what the store has, before and after it was opened again. */
+    /** Saves the delta, and checks the store's content before and after reopening it. */
     private void assertSaved(StateDelta delta, StateImage expected) throws IOException {
         store.save(delta);
         assertThat(store.load()).isEqualTo(expected);
@@ -90,7 +90,7 @@ public abstract class CheckpointStoreContract {
         assertThat(store.load()).isEqualTo(expected);
     }
 
-    /** Saves what has come to an empty store, and compares. */
+    /** Saves the changes to an empty store, and checks its content. */
     private void assertSaved(Deltas everything) throws IOException {
         assertSaved(everything.delta(), everything.image());
     }
@@ -303,7 +303,7 @@ public abstract class CheckpointStoreContract {
         assertSaved(Deltas.at(1, 2).with(a).with(offset));
     }
 
-    /** The configuration allows so much. */
+    /** The configuration allows metadata of this length. */
     @Test
     void longestMetadataIsKept() throws IOException {
         Topic a = topic(1, "a");

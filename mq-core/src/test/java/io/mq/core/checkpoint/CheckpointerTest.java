@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A checkpoint is taken step by step, and whatever fails or stops in between, nothing is lost. */
+/** No data is lost if a checkpoint fails or is interrupted at any step. */
 class CheckpointerTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -39,7 +39,7 @@ class CheckpointerTest {
     private ShardDataFixture fixture;
     private Topic topic;
 
-    /** A store that lets a test look at each save before it happens. */
+    /** A store that runs a test hook before each save. */
     private static final class WatchedStore implements CheckpointStore {
 
         private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
@@ -138,7 +138,7 @@ class CheckpointerTest {
         assertThat(store.saved).isEmpty();
     }
 
-    /** The saved checkpoint must be true of the disk at the moment at which it is saved. */
+    /** All data that a checkpoint covers must be durable by the time the checkpoint is saved. */
     @Test
     void segmentsAreOnDiskBeforeTheStoreIsAsked() throws IOException {
         publish(100);
@@ -168,7 +168,7 @@ class CheckpointerTest {
         assertThat(found(store.load(), topic.partition(0))).isEqualTo(messages(400));
     }
 
-    /** Between any two steps the machine may stop, with whatever the disk has kept by then. */
+    /** The machine may crash between any two steps, and any part of the data that was not fsynced may survive. */
     @Test
     void crashAtAnyStepOfACheckpointLosesNothing() throws IOException {
         publish(300);
@@ -268,7 +268,10 @@ class CheckpointerTest {
         assertThat(store.saved).isEmpty();
     }
 
-    /** It would save an index whose segments were never forced, and have the journal forget what they lack. */
+    /**
+     * Such a checkpoint would cover segments that were never fsynced, and release the journal files that could restore
+     * them.
+     */
     @Test
     void noCheckpointIsTakenAfterAFailedForce() {
         publish(10);
@@ -361,7 +364,7 @@ class CheckpointerTest {
         assertThat(store.saved).isEmpty();
     }
 
-    /** What a restart replays is what came after the last checkpoint, however much is stored. */
+    /** The amount of stored data does not affect how much a restart replays. */
     @Test
     void restartReplaysOnlyWhatCameAfterTheCheckpoint() throws IOException {
         publish(500);

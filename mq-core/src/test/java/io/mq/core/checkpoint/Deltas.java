@@ -22,7 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Makes deltas as a store sees them, without files, and the state that one leaves where there was none. */
+/** Builds state deltas without any files, and the state that results from applying a delta to an empty store. */
 public final class Deltas {
 
     private static final int TOPICS = 4;
@@ -141,7 +141,7 @@ public final class Deltas {
         return sequences.in(producers.in(offsets.in(logs.in(topics.in(new StateImage(applied, nextTopicId))))));
     }
 
-    /** Any delta over a few topics, groups and producers. */
+    /** Returns a random delta over a few topics, groups and producers. */
     static StateDelta any(int number, RandomGenerator random) {
         Deltas deltas = at(number, number);
         for (int i = random.nextInt(12); i > 0; i--) {

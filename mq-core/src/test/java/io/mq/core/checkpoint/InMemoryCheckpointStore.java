@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A checkpoint store whose one variable is the disk. */
+/** A checkpoint store that keeps the checkpoint in a field instead of on disk. */
 public final class InMemoryCheckpointStore implements CheckpointStore {
 
     private volatile StateImage saved;
@@ -19,12 +19,12 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
         this(StateImage.EMPTY);
     }
 
-    /** A store that holds what another one held: as good as the same disk in a restarted machine. */
+    /** Creates a store with the given content, which simulates the same disk after a restart. */
     public InMemoryCheckpointStore(StateImage saved) {
         this.saved = saved;
     }
 
-    /** From now on, saving fails like this; null mends it. */
+    /** Makes later saves fail with the given exception, or succeed again if it is null. */
     public void failWith(IOException e) {
         failure = e;
     }

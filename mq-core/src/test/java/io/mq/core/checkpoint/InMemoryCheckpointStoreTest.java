@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The store of most tests keeps to the contract too. */
+/** The store that most tests use must also satisfy the contract. */
 class InMemoryCheckpointStoreTest extends CheckpointStoreContract {
 
     private final Map<Path, InMemoryCheckpointStore> opened = new HashMap<>();

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A checkpoint goes from one node to another, whole or not at all, and the sender keeps what it has lent. */
+/** A snapshot is installed completely or not at all, and the sender keeps its files during the transfer. */
 class SnapshotTest {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(32 << 10, 8 << 10, 1 << 20, 4);
@@ -113,7 +113,7 @@ class SnapshotTest {
         }
     }
 
-    /** Gives up all messages but the last. */
+    /** Advances the log start past all messages but the last. */
     private void advanceStart() {
         sender.fixture
                 .data()
@@ -166,7 +166,7 @@ class SnapshotTest {
         assertThat(receiver.store.load()).isEqualTo(sender.store.load());
         assertThat(receiver.disk.files()).noneMatch(file -> file.toString().contains("incoming"));
         publish("later", 1);
-        // From the first entry on: what the snapshot holds is passed over.
+        // Delivery starts at the first entry. The receiver skips the entries that the snapshot contains.
         receiver.member.deliver(Integer.MAX_VALUE);
         assertThat(received()).hasSize(61);
     }

@@ -5,20 +5,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
-/** Brings a snapshot from one replica to another in the same process. */
+/** Transfers a snapshot from one replica to another in the same process. */
 public final class SnapshotTransfer {
 
     private static final int BYTES_MAX = 8 << 10;
 
     private SnapshotTransfer() {}
 
-    /** Fetches what has not arrived yet, in steps of any size. */
+    /** Fetches the missing bytes in chunks of random size. */
     public static IncomingSnapshot fetch(OutgoingSnapshot sent, ShardDirectory receiver, RandomGenerator random)
             throws IOException {
         IncomingSnapshot received = IncomingSnapshot.begin(receiver, sent.pieces());
         for (int piece = 0; piece < sent.pieces().size(); piece++) {
             long at = received.arrived(piece);
-            // A simulated disk copies the whole file at each write, so large pieces take large steps.
+            // A simulated disk copies the whole file at each write, so large files use large chunks.
             int bytesMax = (int) Math.max(BYTES_MAX, sent.pieces().get(piece).bytes() / 8);
             while (at < sent.pieces().get(piece).bytes()) {
                 ByteBuffer bytes = ByteBuffer.allocate(1 + random.nextInt(bytesMax));

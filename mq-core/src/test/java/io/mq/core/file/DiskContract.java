@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Disk} and {@link DiskFile} promise; every implementation passes this. */
+/** The contract tests that every implementation of {@link Disk} and {@link DiskFile} must pass. */
 abstract class DiskContract {
 
     private Disk disk;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A disk before another one; what stands between is for subclasses to say. */
+/** A disk that delegates to another disk. Subclasses override the operations that they intercept. */
 public class ForwardingDisk implements Disk {
 
     private final Disk disk;
@@ -16,7 +16,7 @@ public class ForwardingDisk implements Disk {
         this.disk = disk;
     }
 
-    /** What is handed out in place of a file that was opened or created. */
+    /** Lets a subclass wrap each file that is opened or created. */
     protected DiskFile opened(Path path, DiskFile file) {
         return file;
     }
@@ -81,7 +81,7 @@ public class ForwardingDisk implements Disk {
         return disk.usableBytes(directory);
     }
 
-    /** A file before another one. */
+    /** A file that delegates to another file. */
     protected static class ForwardingFile implements DiskFile {
 
         private final DiskFile file;

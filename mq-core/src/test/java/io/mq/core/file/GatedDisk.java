@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
-/** A disk whose forces of some files wait at a gate, so that a test can look at what happens meanwhile. */
+/** A disk that blocks the fsyncs of selected files at a gate, so that a test can observe the state during an fsync. */
 public final class GatedDisk extends ForwardingDisk {
 
     private final Predicate<Path> isGated;
@@ -14,7 +14,7 @@ public final class GatedDisk extends ForwardingDisk {
     /** Guarded by {@code this}. */
     private boolean isOpen = true;
 
-    /** Guarded by {@code this}. How many may pass the shut gate. */
+    /** Guarded by {@code this}. The number of fsyncs that may pass the closed gate. */
     private int passes;
 
     public GatedDisk(Disk disk, Predicate<Path> isGated) {
@@ -22,26 +22,26 @@ public final class GatedDisk extends ForwardingDisk {
         this.isGated = isGated;
     }
 
-    /** From now on, forces wait. */
+    /** Blocks all later fsyncs. */
     public synchronized void shut() {
         isOpen = false;
         passes = 0;
         arrivals.drainPermits();
     }
 
-    /** Lets those that wait go on, and all later ones. */
+    /** Unblocks all waiting and later fsyncs. */
     public synchronized void open() {
         isOpen = true;
         notifyAll();
     }
 
-    /** Lets one of those that wait go on, or the next that comes. */
+    /** Unblocks one waiting fsync, or the next one to arrive. */
     public synchronized void letOnePass() {
         passes++;
         notifyAll();
     }
 
-    /** Waits until one more force has come to the shut gate. */
+    /** Waits until one more fsync has reached the closed gate. */
     public void awaitArrival() {
         arrivals.acquireUninterruptibly();
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NioDiskTest extends DiskContract {
 
-    /** Linux has a device on which every write finds no room. */
+    /** On this Linux device, every write fails because there is no space left. */
     private static final Path FULL_DEVICE = Path.of("/dev/full");
 
     @TempDir
@@ -55,7 +55,7 @@ class NioDiskTest extends DiskContract {
         }
     }
 
-    /** The JDK keeps what it copies the heap's bytes to, for each thread. */
+    /** The JDK copies heap buffers into direct buffers, which it caches per thread. */
     @Test
     @Tag("slow")
     void largeBuffersTakeLittleMemoryOutsideOfTheHeap() throws IOException {
@@ -78,7 +78,7 @@ class NioDiskTest extends DiskContract {
                 .sum();
     }
 
-    /** A force that did nothing would not notice. */
+    /** An implementation that skipped the fsync would not fail here. */
     @Test
     void forceOfAClosedFileFails() throws IOException {
         DiskFile file = disk.create(temporary.resolve("file"));
@@ -88,7 +88,7 @@ class NioDiskTest extends DiskContract {
         assertThatExceptionOfType(ClosedChannelException.class).isThrownBy(file::force);
     }
 
-    /** A force that did nothing would not notice. */
+    /** An implementation that skipped the fsync would not fail here. */
     @Test
     void forceOfAMissingDirectoryFails() throws IOException {
         disk.forceDirectory(temporary);
@@ -176,7 +176,7 @@ class NioDiskTest extends DiskContract {
         return process.waitFor() == 0;
     }
 
-    /** Ends with 0 where it gets the lock, and with 3 where it does not. */
+    /** A process that exits with status 0 if it gets the lock, and with 3 otherwise. */
     static final class LockAttempt {
 
         private LockAttempt() {}

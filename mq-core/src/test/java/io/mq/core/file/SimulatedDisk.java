@@ -20,15 +20,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A disk in memory that knows what has been forced. {@link #afterPowerCut} makes the disk that a machine would find
- * after losing power now: forced bytes and names are there, of the rest whatever the chosen {@link Survival} says. A
- * hook sees every changing operation before it happens and may make it fail.
+ * An in-memory disk that tracks which data has been fsynced. {@link #afterPowerCut} returns the disk as it would be
+ * after a power failure: fsynced bytes and directory entries survive, and a {@link Survival} decides about the rest. A
+ * hook runs before every modifying operation and can make it fail.
  *
- * <p>Thread-safe by one lock.
+ * <p>Thread-safe: one lock guards all state.
  */
 public final class SimulatedDisk implements Disk {
 
-    /** A kind of changing operation. */
+    /** The operations that modify the disk. */
     public enum Operation {
         CREATE,
         WRITE,
@@ -39,22 +39,22 @@ public final class SimulatedDisk implements Disk {
         FORCE_DIRECTORY
     }
 
-    /** Called before an operation takes place; what it throws is what the operation throws. */
+    /** Runs before an operation. If the hook throws, the operation fails with that exception. */
     public interface Hook {
         void before(Operation operation, Path path) throws IOException;
     }
 
-    /** What a power cut leaves of what was not forced. */
+    /** Which of the changes that were not fsynced survive a power failure. */
     public enum Survival {
         /** Nothing. */
         NOTHING,
-        /** Everything, as if it had been forced. */
+        /** Everything, as if it had been fsynced. */
         EVERYTHING,
-        /** Some of the writes, some of them torn, and the first few changes of names in each directory. */
+        /** Some of the writes, possibly torn, and a prefix of the changes to each directory. */
         SOME
     }
 
-    /** A change of content that is not forced. Null bytes mean a truncation to the position. */
+    /** A change to a file that is not fsynced yet. Null bytes mean a truncation to the position. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Pending(long position, byte[] bytes) {}
 
@@ -71,7 +71,7 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** One change of a directory: a null inode for a removed name. */
+    /** A change to a directory entry. A null inode means that the entry was removed. */
     private record NameChange(Path name, Inode inode) {}
 
     private final Map<Path, Inode> names = new TreeMap<>();
@@ -84,22 +84,22 @@ public final class SimulatedDisk implements Disk {
     private long capacity = Long.MAX_VALUE;
     private RandomGenerator shortWrites;
 
-    /** From now on, this sees every operation. */
+    /** Sets the hook for all later operations. */
     public synchronized void setHook(Hook newHook) {
         hook = newHook;
     }
 
-    /** From now on, files may hold so many bytes in all. */
+    /** Limits the total size of all files. */
     public synchronized void setCapacity(long bytes) {
         capacity = bytes;
     }
 
-    /** From now on, a write may write less than it was given. */
+    /** Enables short writes: a later write may store only some of its bytes. */
     public synchronized void writeShort(RandomGenerator random) {
         shortWrites = random;
     }
 
-    /** The disk as it would be found if the power failed now. This one stays as it is. */
+    /** Returns a copy of this disk as it would be if the power failed now. This disk is not changed. */
     public synchronized SimulatedDisk afterPowerCut(Survival survival, RandomGenerator random) {
         Map<Path, Inode> survivors = new TreeMap<>(survival == Survival.EVERYTHING ? names : durableNames);
         if (survival == Survival.SOME) {
@@ -164,7 +164,7 @@ public final class SimulatedDisk implements Disk {
         return names.get(file).content.clone();
     }
 
-    /** Replaces a file's bytes, forced, as a decaying medium would. */
+    /** Durably replaces a file's bytes, to simulate media corruption. */
     public synchronized void setContent(Path file, byte[] content) {
         Inode inode = names.get(file);
         inode.content = content.clone();
@@ -172,7 +172,6 @@ public final class SimulatedDisk implements Disk {
         inode.pending.clear();
     }
 
-    /** Turns one bit of a file over. */
     public synchronized void flipBit(Path file, long bit) {
         byte[] content = content(file);
         content[(int) (bit / 8)] ^= (byte) (1 << (bit % 8));
@@ -184,7 +183,7 @@ public final class SimulatedDisk implements Disk {
         return List.copyOf(names.keySet());
     }
 
-    /** What would be left of a file if nothing unforced survived; empty where its name would not. */
+    /** Returns the fsynced content of a file, or empty if its directory entry is not durable. */
     public synchronized Optional<byte[]> durableContent(Path file) {
         return Optional.ofNullable(durableNames.get(file)).map(inode -> inode.durable.clone());
     }
@@ -216,7 +215,7 @@ public final class SimulatedDisk implements Disk {
         change(change, change.name.getParent());
     }
 
-    /** @param directory whose force makes the change durable */
+    /** @param directory the directory whose fsync makes the change durable */
     private void change(NameChange change, Path directory) {
         apply(names, change);
         pendingNames.computeIfAbsent(directory, d -> new ArrayList<>()).add(change);
@@ -243,7 +242,7 @@ public final class SimulatedDisk implements Disk {
                 .toList();
     }
 
-    /** Directories are durable at once; their loss is simulated by the loss of what is in them. */
+    /** Directories are durable immediately. Losing one is simulated by losing its files. */
     @Override
     public synchronized void createDirectories(Path directory) {
         for (Path each = directory; each != null; each = each.getParent()) {
@@ -264,7 +263,7 @@ public final class SimulatedDisk implements Disk {
             throw new NoSuchFileException(source.toString());
         }
         change(new NameChange(target, inode));
-        // A file that changes its directory is never in neither.
+        // After a crash, a moved file is always in at least one of the two directories.
         change(new NameChange(source, null), target.getParent());
     }
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The instrument of all crash tests measures what it says. */
+/** Verifies the simulated disk, on which all crash tests depend. */
 class SimulatedDiskTest extends DiskContract {
 
     private static final Path DIRECTORY = Path.of("/d");

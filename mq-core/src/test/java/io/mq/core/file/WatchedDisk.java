@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A disk that shows each read to a watcher, who may make it fail, and knows which files are open. */
+/** A disk that counts its open files and reports each read to a watcher, which can make the read fail. */
 public final class WatchedDisk extends ForwardingDisk {
 
-    /** Called before a read takes place; what it throws is what the read throws. */
+    /** Runs before a read. If the watcher throws, the read fails with that exception. */
     @FunctionalInterface
     public interface Watcher {
         void beforeRead(Path file, int bytesMax) throws IOException;

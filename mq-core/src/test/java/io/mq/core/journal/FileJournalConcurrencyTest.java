@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a real disk: an interrupt inside a real file channel closes it. */
+/** Uses a real disk, because only a real file channel is closed by an interrupt. */
 class FileJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private static final JournalConfig CONFIG = new JournalConfig(64 << 10, 16 << 10, 1 << 20, 1 << 10);

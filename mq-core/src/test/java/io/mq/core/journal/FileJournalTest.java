@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Group commit, files that fill up, and a disk without room: what is {@link FileJournal}'s own. */
+/** Tests the behaviour specific to {@link FileJournal}: group commit, full files and a full disk. */
 class FileJournalTest {
 
     private static final Path DIRECTORY = Path.of("/journal");
@@ -160,7 +160,7 @@ class FileJournalTest {
         assertThat(recoverable()).isEqualTo(taken);
     }
 
-    /** Submits until one is refused; the disk has room for the file in use and the one that is prepared. */
+    /** Submits commands until one is rejected. The disk has space only for the current file and the prepared one. */
     private static CompletableFuture<Boolean> fill(FileJournal journal, List<String> taken) {
         for (int i = 0; ; i++) {
             String text = i + "x".repeat(1000);
@@ -173,7 +173,7 @@ class FileJournalTest {
         }
     }
 
-    /** A state machine that cannot reach its segments for a while. */
+    /** A state machine that is temporarily unable to write to its segments. */
     private static final class StallingStateMachine implements StateMachine {
 
         private final RecordingStateMachine machine = new RecordingStateMachine();
@@ -247,9 +247,9 @@ class FileJournalTest {
     void configMustHoldTwoRoundsInAFileAndOneInTheQueue() {
         assertThat(catchThrowable(() -> new JournalConfig(100, 51, 1000, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("must hold two rounds");
+                .hasMessageContaining("must hold two group commits");
         assertThat(catchThrowable(() -> new JournalConfig(100, 50, 49, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("must hold a round");
+                .hasMessageContaining("must hold a group commit");
     }
 }

@@ -17,16 +17,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Journal} promises to many threads at once. */
+/** The contract tests for concurrent use of a {@link Journal}. */
 public abstract class JournalConcurrencyContract {
 
     private static final int THREADS = 8;
     private static final int COMMANDS_EACH = 400;
 
-    /** Opens a journal on a medium of its own. */
+    /** Opens a journal on new, separate storage. */
     protected abstract Journal openNew(StateMachine stateMachine) throws IOException;
 
-    /** How often a journal is opened to be closed under its submitters. */
+    /** Returns how many times the test closes a journal while threads are submitting to it. */
     protected int closingAttempts() {
         return 40;
     }
@@ -114,7 +114,7 @@ public abstract class JournalConcurrencyContract {
         assertThat(wrong).isEmpty();
     }
 
-    /** A command that slips in while the journal closes is refused or finished, never forgotten. */
+    /** A command that is submitted while the journal closes must be either rejected or completed. */
     @Test
     void everyCommandIsAnsweredWhenTheJournalIsClosedMeanwhile() throws Exception {
         for (int attempt = 0; attempt < closingAttempts(); attempt++) {

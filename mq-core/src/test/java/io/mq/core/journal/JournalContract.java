@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@link Journal} promises to a single submitter; every implementation passes this and
+ * The contract tests for a {@link Journal} with a single submitter. Every implementation must pass these tests and
  * {@link JournalConcurrencyContract}.
  */
 public abstract class JournalContract {
@@ -32,17 +32,19 @@ public abstract class JournalContract {
     private final RecordingStateMachine machine = new RecordingStateMachine();
     private Journal journal;
 
-    /** Opens a journal on this test's own medium, which is empty at first and stays from one opening to the next. */
+    /**
+     * Opens a journal on this test's storage, which starts empty and keeps its content when the journal is reopened.
+     */
     protected abstract Journal open(StateMachine stateMachine) throws IOException;
 
-    /** What a restart would replay after this index if the power failed now. */
+    /** Returns the commands after the index that a restart would replay if the power failed now. */
     protected abstract List<String> recoverableAfter(long index) throws IOException;
 
     private List<String> recoverable() throws IOException {
         return recoverableAfter(0);
     }
 
-    /** From now on, nothing becomes durable. */
+    /** Prevents commands from becoming durable until {@link #releaseDurability} is called. */
     protected abstract void holdDurability();
 
     /** Waits until the journal waits for a command to become durable. */
@@ -50,13 +52,13 @@ public abstract class JournalContract {
 
     protected abstract void releaseDurability();
 
-    /** From now on, making a command durable fails. */
+    /** Makes all later attempts to persist a command fail. */
     protected abstract void breakDurability();
 
-    /** The largest command that fits. */
+    /** Returns the maximum size of a command. */
     protected abstract int commandBytesMax();
 
-    /** Bytes of commands that may wait. */
+    /** Returns the maximum total size of the queued commands. */
     protected abstract int queueBytesMax();
 
     @BeforeEach
@@ -70,7 +72,7 @@ public abstract class JournalContract {
         journal.close();
     }
 
-    /** Waits until a future is complete, however. */
+    /** Waits until the future completes, normally or exceptionally. */
     static void await(CompletableFuture<?> future) {
         assertThat(future.handle((answer, failure) -> true)).succeedsWithin(SOON);
     }
@@ -172,7 +174,7 @@ public abstract class JournalContract {
         breakDurability();
         releaseDurability();
         assertThat(refusal(inDoubt).reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
-        assertThat(refusal(inDoubt)).hasMessageContaining("may be committed");
+        assertThat(refusal(inDoubt)).hasMessageContaining("may or may not have been committed");
         assertThat(refusal(waiting).reason()).isEqualTo(Reason.JOURNAL_FAILED);
         assertThat(refusal(submit("later")).reason()).isEqualTo(Reason.JOURNAL_FAILED);
         assertThat(refusal(submit("later"))).hasMessageContaining("until mq is restarted");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bytes of journal files are cut off, zeroed and turned over, one place after the other, and the journal is replayed. */
+/** Truncates, zeroes and flips the bytes of journal files at each position in turn, and replays the journal. */
 class JournalDamageTest {
 
     private static final int COMMANDS = 15;
@@ -54,7 +54,7 @@ class JournalDamageTest {
         }
     }
 
-    /** The last three must be in one file: what a power cut tears is the end of the journal. */
+    /** The last three blocks must be in one file, because a power failure tears only the end of the journal. */
     private void assertLastThreeAreInOneFile() {
         assertThat(block(3).file()).isEqualTo(block(1).file());
     }
@@ -91,8 +91,8 @@ class JournalDamageTest {
     }
 
     /**
-     * Damage of the very last round cannot be told from a torn write, which was not acknowledged. Everywhere else a
-     * flipped bit is noticed, or lies where nothing is stored.
+     * Corruption in the last block is indistinguishable from a torn write, which was never acknowledged. Anywhere else,
+     * a flipped bit is either detected or in unused space.
      */
     @Test
     @Tag("slow")

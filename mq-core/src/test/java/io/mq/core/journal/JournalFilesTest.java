@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The lives of journal files: prepared, full, released, recycled. */
+/** Tests the life cycle of journal files: prepared, full, released and recycled. */
 class JournalFilesTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -52,7 +52,7 @@ class JournalFilesTest {
         target.forceDirectory(DIRECTORY);
     }
 
-    /** A spare can hold commands of a later time than the journal, where an older copy of it was put back. */
+    /** If an older copy of the journal was restored, a spare file can hold newer commands than the journal. */
     @Test
     void blocksOfARecycledFilesFormerLifeAreNeverTakenForNewOnes() throws IOException {
         JournalTrace future = JournalTrace.of(8);
@@ -136,7 +136,7 @@ class JournalFilesTest {
     }
 
     /**
-     * A start mark is not forced; until the new file has a block on disk, only the full one says which index is next.
+     * A start mark is not fsynced. Until the new file has a block on disk, only the full file records the next index.
      */
     @Test
     void fullFileIsNotReleasedBeforeTheNextOneHasABlockOnDisk() throws IOException {
@@ -217,7 +217,7 @@ class JournalFilesTest {
         assertThat(replay(disk, 0)).hasSize(12);
     }
 
-    /** What is written to a file after a failed force cannot be trusted, and so the file is not used at all. */
+    /** Writes to a file cannot be trusted after a failed fsync, so the file is not used at all. */
     @ParameterizedTest
     @EnumSource(
             value = Operation.class,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a replay applies, and when it refuses because something acknowledged may be missing. */
+/** Tests which commands a replay applies, and that it fails if acknowledged commands may be missing. */
 class JournalReplayTest {
 
     private static final int COMMANDS = 14;
@@ -71,7 +71,7 @@ class JournalReplayTest {
     void checkpointInTheMiddleOfABlockIsFound() throws IOException {
         SimulatedDisk shared = new SimulatedDisk();
         try (FileJournal journal = JournalTrace.open(shared, 1)) {
-            // Submitted at once, most of them share blocks.
+            // The commands are submitted together, so most of them share blocks.
             List.of("a", "b", "c", "d", "e", "f").forEach(text -> {
                 var unused = journal.submit(command(text));
             });
@@ -106,7 +106,7 @@ class JournalReplayTest {
         assertThat(refusal(0)).hasMessageContaining("found no intact block before index ");
     }
 
-    /** A file ends with its end mark only once the next one is there. */
+    /** A file gets its end mark only after the next file exists. */
     @Test
     void missingNewestFileIsRefused() throws IOException {
         Path newest = trace.blocks().get(COMMANDS - 1).file();
@@ -203,7 +203,7 @@ class JournalReplayTest {
         assertThat(refusal(0)).hasMessageContaining("run 'mq inspect --data-dir DIR'");
     }
 
-    /** A length is bounded by the file before memory is taken for it. */
+    /** A length is checked against the file size before memory is allocated for it. */
     @ParameterizedTest
     @ValueSource(ints = {Integer.MAX_VALUE, Integer.MAX_VALUE - 40, -1, Integer.MIN_VALUE, 1 << 20})
     void lengthThatGoesPastTheFileIsNotBelieved(int length) throws IOException {

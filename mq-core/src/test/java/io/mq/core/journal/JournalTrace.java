@@ -20,7 +20,7 @@ final class JournalTrace {
     /** Four of the trace's commands fill a file. */
     private static final JournalConfig CONFIG = new JournalConfig(6 << 10, 1 << 10, 1 << 20, 1 << 10);
 
-    /** Where a block lies; its bytes without the padding. */
+    /** The location of a block, excluding its padding. */
     record Place(Path file, int from, int to) {}
 
     private final SimulatedDisk disk;
@@ -70,7 +70,7 @@ final class JournalTrace {
         return commands;
     }
 
-    /** What a replay after this index applies. */
+    /** Returns the commands that a replay applies after the given index. */
     static List<String> replay(Disk disk, long appliedIndex) throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         JournalReplay.run(disk, DIRECTORY, appliedIndex, machine);
@@ -82,7 +82,7 @@ final class JournalTrace {
         return JournalDirectory.journalFiles(disk, DIRECTORY);
     }
 
-    /** The places of all blocks with commands, oldest first. */
+    /** Returns the locations of all blocks with commands, oldest first. */
     List<Place> blocks() throws IOException {
         List<Place> places = new ArrayList<>();
         for (Path path : files()) {

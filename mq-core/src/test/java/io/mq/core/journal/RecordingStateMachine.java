@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Remembers what is applied to it. Its commands are deletions of groups, since those are nothing but a text of any
- * length: one that begins with "refuse" is refused, one that begins with "break" breaks the machine.
+ * A state machine that records the applied commands. It uses group deletions as commands, because they consist of one
+ * string of any length. A string that begins with "refuse" is rejected, and one that begins with "break" causes an
+ * unexpected exception.
  */
 public final class RecordingStateMachine implements StateMachine {
 
@@ -35,7 +36,7 @@ public final class RecordingStateMachine implements StateMachine {
         return IntStream.range(0, count).mapToObj(i -> command("c" + i)).toList();
     }
 
-    /** What stays of a text, lest the largest ones fill the memory. */
+    /** Abbreviates a long text, so that large commands do not fill the heap. */
     public static String remembered(String text) {
         return text.length() <= LENGTH_MAX
                 ? text
@@ -52,7 +53,7 @@ public final class RecordingStateMachine implements StateMachine {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The answer to all its commands is a Boolean.
+    @SuppressWarnings("unchecked") // All its commands return a Boolean.
     public <R> R apply(long index, Command<R> command) {
         isApplying = true;
         String text = ((DeleteGroupCommand) command).group();
@@ -75,17 +76,19 @@ public final class RecordingStateMachine implements StateMachine {
         return true;
     }
 
-    /** The texts of what was applied, as they are {@link #remembered}, refusals included, in order. */
+    /**
+     * Returns the {@linkplain #remembered abbreviated} texts of the applied commands in order, including rejected ones.
+     */
     public synchronized List<String> applied() {
         return List.copyOf(applied);
     }
 
-    /** The index of each. */
+    /** Returns the index of each applied command. */
     public synchronized List<Long> indexes() {
         return List.copyOf(indexes);
     }
 
-    /** The index of the last of them; 0 where there is none. */
+    /** Returns the index of the last applied command, or 0 if there is none. */
     public synchronized long lastIndex() {
         return indexes.isEmpty() ? 0 : indexes.get(indexes.size() - 1);
     }

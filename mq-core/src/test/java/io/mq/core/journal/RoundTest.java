@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which commands share a round: appends that are placed are applied before they are durable, and only appends may be. */
+/**
+ * Tests which commands share a group commit. Appends that go directly to their segments are applied before they are
+ * durable, which is not allowed for any other command.
+ */
 class RoundTest {
 
     private final Round round = new Round(4_000, 1_000);

@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A log that its members have in common and that never loses what is committed: what the leader proposes is at once, but
- * for what is {@linkplain #leaveInDoubt left in doubt}, and the others learn of it when a test lets them. Safe for use by
- * several threads.
+ * A log that is shared by its members and never loses a committed entry. The leader's proposals commit immediately,
+ * unless they are {@linkplain #leaveInDoubt left in doubt}. Followers receive entries when the test delivers them.
+ *
+ * <p>Thread-safe.
  */
 public final class SimulatedRaftLog {
 
@@ -25,17 +26,20 @@ public final class SimulatedRaftLog {
     /** Guarded by {@code this}. */
     private Member leader;
 
-    /** Guarded by {@code this}. Whether the next proposal, which is not answered, is committed; null where it is answered. */
+    /**
+     * Guarded by {@code this}. If not null, the next proposal has an unknown outcome, and this value decides whether it
+     * commits.
+     */
     private Boolean isUnansweredCommitted;
 
     private record Committed(LogPosition position, ByteBuffer entry) {}
 
-    /** The log as one node has it. */
+    /** One node's view of the log. */
     public final class Member implements RaftLog {
 
         private final Replica replica;
 
-        /** Guarded by the log. How many entries its replica holds. */
+        /** Guarded by the log. The number of entries that the replica has applied. */
         private int applied;
 
         private Member(Replica replica, int applied) {
@@ -69,7 +73,7 @@ public final class SimulatedRaftLog {
             }
         }
 
-        /** Has its replica apply what it lacks, so many entries at the most. */
+        /** Applies up to {@code count} missing entries to the replica. */
         public void deliver(int count) {
             synchronized (SimulatedRaftLog.this) {
                 for (int i = 0; i < count && applied < entries.size(); i++) {
@@ -79,22 +83,21 @@ public final class SimulatedRaftLog {
             }
         }
 
-        /** Applies all that it lacks and leads from now on, in a term of its own. */
+        /** Applies all missing entries, and makes this member the leader in a new term. */
         public void lead() {
             synchronized (SimulatedRaftLog.this) {
                 deliver(Integer.MAX_VALUE);
-                // A leader begins with an entry without commands.
+                // A new leader first appends an entry without commands.
                 last = new LogPosition(last.term() + 1, last.index() + 1);
                 leader = this;
             }
         }
 
-        /** What it drives. */
         public Replica replica() {
             return replica;
         }
 
-        /** Goes on behind a position up to which its replica holds everything. */
+        /** Skips the entries up to the given position, which the replica already has. */
         public void skipTo(LogPosition position) {
             synchronized (SimulatedRaftLog.this) {
                 applied = Math.max(applied, entriesUpTo(position));
@@ -111,7 +114,7 @@ public final class SimulatedRaftLog {
         public void close() {}
     }
 
-    /** Has the next proposal end as with a leader that is deposed: it is committed or lost, and its proposer is not told. */
+    /** Simulates a deposed leader: the next proposal is committed or lost, and its proposer does not learn which. */
     public synchronized void leaveInDoubt(boolean isCommitted) {
         isUnansweredCommitted = isCommitted;
     }

@@ -14,7 +14,7 @@ class MemoryLimitsTest {
 
     private static final long MIB = 1 << 20;
 
-    /** What the serial collector reports for -Xmx256m. */
+    /** The heap size that the serial GC reports for -Xmx256m. */
     private static final long SMALL_HEAP = 234 * MIB;
 
     private static MemoryLimits limits(long heapBytes, Map<String, String> settings) {

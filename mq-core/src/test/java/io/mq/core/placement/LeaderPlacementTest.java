@@ -73,7 +73,7 @@ class LeaderPlacementTest {
                 .containsExactly(new Nomination("1", "c", true));
     }
 
-    /** a cannot relieve itself by a move to c, which has no replica of its shards, but b can pass one on. */
+    /** Node c has no replica of node a's shards. So a hands one shard to b, and b hands another to c. */
     @Test
     void moveThroughAThirdNodeIsFound() {
         assertThat(nominate(shard("1", "a", "a", "b"), shard("2", "a", "a", "b"), shard("3", "b", "b", "c")))

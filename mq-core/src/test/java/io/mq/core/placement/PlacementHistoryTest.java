@@ -18,9 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Nodes come, go and are drained at random; nominations are followed, or not, or somebody else is elected.
- */
+/** Nodes join, leave and are drained at random. A nomination may succeed, be ignored, or end with another leader. */
 @Tag("slow")
 class PlacementHistoryTest {
 
@@ -86,7 +84,7 @@ class PlacementHistoryTest {
         }
     }
 
-    /** In any order of what is passed. */
+    /** Shuffles the input, because its order must not matter. */
     private List<Nomination> nominate(Random random) {
         List<ShardReplicas> shuffled = new ArrayList<>(shards.values());
         Collections.shuffle(shuffled, random);
@@ -122,7 +120,10 @@ class PlacementHistoryTest {
         return loads.stream().mapToLong(load -> load * load).sum();
     }
 
-    /** By raising each node's share one by one and looking whether one more shard finds a place: a flow of least cost. */
+    /**
+     * Computes a minimum-cost flow, by raising each node's capacity by one and checking whether another shard can be
+     * assigned.
+     */
     private long leastSumOfSquares() {
         List<ShardReplicas> placeable = shards.values().stream()
                 .filter(shard -> shard.nodes().stream().anyMatch(this::isAble))
@@ -158,7 +159,7 @@ class PlacementHistoryTest {
         return reached;
     }
 
-    /** Puts a shard where a chain of replacements, tried depth first, ends at the given node. */
+    /** Assigns a shard by a depth-first search for a chain of moves that ends at the given node. */
     private boolean place(ShardReplicas shard, String end, Map<String, List<ShardReplicas>> led, Set<String> tried) {
         for (String node : shard.nodes()) {
             if (!isAble(node) || !tried.add(node)) {

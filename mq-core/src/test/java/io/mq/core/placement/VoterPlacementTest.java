@@ -90,7 +90,7 @@ class VoterPlacementTest {
                 .isEmpty();
     }
 
-    /** Nodes come and go, others lead, and wishes come true or not: in the end there is nothing left to wish for. */
+    /** Nodes join and leave, leaders change, and proposals may fail. In the end, no more changes must be proposed. */
     @Test
     void settlesWithSoManyVotersEvenlySpread() {
         Seeds.forEach(SEEDS, random -> new History(random).run());
@@ -150,7 +150,7 @@ class VoterPlacementTest {
                 nodes.forEach(node -> votes.put(node, 0));
                 shards.values().forEach(shard -> shard.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
                 int most = Collections.max(votes.values());
-                // A leader keeps its vote; coordinators spread those.
+                // A leader always remains a voter. The coordinator balances leaders separately.
                 assertThat(most - Collections.min(votes.values()))
                         .as("%s", shards)
                         .isLessThanOrEqualTo(Math.max(1, mostLed()));

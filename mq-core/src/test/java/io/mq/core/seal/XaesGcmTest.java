@@ -26,7 +26,7 @@ class XaesGcmTest {
         return new XaesGcm(key, random);
     }
 
-    /** Answers one nonce, again and again. */
+    /** Always generates the same nonce. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Repeated(byte[] nonce) implements RandomGenerator {
 
@@ -41,7 +41,9 @@ class XaesGcmTest {
         }
     }
 
-    /** Both of the specification's; the first bit of the first subkey is 0 in one and 1 in the other. */
+    /**
+     * Uses both test vectors of the specification. The first bit of the first subkey is 0 in one and 1 in the other.
+     */
     @ParameterizedTest
     @CsvSource({
         "1, '', ce546ef63c9cc60765923609b33a9a1974e96e52daf2fcf7075e2271",

@@ -114,7 +114,7 @@ class DataDirectoryTest {
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.NEWER_DATA_FORMAT);
         assertThat(refusal)
-                .hasMessage("%s says data format %s, this mq reads up to 1; start the newer mq that wrote it"
+                .hasMessage("%s has data format %s, but this mq reads up to 1; start the newer mq that wrote it"
                         .formatted(STAMP, format));
     }
 
@@ -152,7 +152,7 @@ class DataDirectoryTest {
         disk.createDirectories(ROOT.resolve("photos"));
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.DATA_DIRECTORY_UNUSABLE);
-        assertThat(refusal).hasMessageContainingAll("/mq", "photos", "no mq data directory");
+        assertThat(refusal).hasMessageContainingAll("/mq", "photos", "not an mq data directory");
         assertThat(disk.exists(STAMP)).isFalse();
         assertUnlocked();
     }

@@ -14,10 +14,10 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Indexes are hints: whatever happens to them, every offset and every time is found. */
+/** Indexes are only hints: lookups by offset and by time must succeed even if an index is corrupt or missing. */
 class IndexTest {
 
-    /** Four entries of each index in a full segment. */
+    /** A full segment of this size has four entries in each index. */
     private static final int SEGMENT_BYTES = 64 << 10;
 
     private static final int RECORDS = 150;
@@ -143,7 +143,7 @@ class IndexTest {
     }
 
     /**
-     * Leaves a segment with all its index entries on disk, and answers a checkpoint that knows of its first batches.
+     * Writes a segment and all its index entries to disk, and returns a checkpoint that covers only its first batches.
      */
     private static LogState writeTailBehindACheckpoint(SimulatedDisk on) throws IOException {
         LogFixture first = LogFixture.open(on, on, SEGMENT_BYTES, LogState.NEW);
@@ -157,7 +157,10 @@ class IndexTest {
         return early;
     }
 
-    /** What was cut off may have come again with other lengths: its entries would point into the middle of batches. */
+    /**
+     * A truncated tail may be rewritten with other batch sizes, so its old index entries would point into the middle of
+     * batches.
+     */
     @Test
     void entriesOfATailThatWasCutOffAreNotBelieved() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
@@ -178,7 +181,7 @@ class IndexTest {
         }
     }
 
-    /** A segment that is complete has no limit by which such entries could be told. */
+    /** A complete segment has no limit that would identify such stale entries. */
     @Test
     void entriesOfATailThatWasCutOffAreNotBelievedInASegmentThatIsCompleteMeanwhile() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
@@ -199,7 +202,7 @@ class IndexTest {
         }
     }
 
-    /** The keys of the time index are running maxima, so that no record before an entry is younger than its key. */
+    /** The keys of the time index are running maxima, so no record before an entry is newer than the entry's key. */
     @Test
     void timesThatGoBackAndForthAreFoundAsByReadingEverything() {
         Seeds.forEach(10, random -> {

@@ -21,7 +21,7 @@ public final class LogFixture {
     public static final int SEGMENT_BYTES = 2048;
     public static final long TIME = 1_767_225_600_000L;
 
-    /** Batches of one record with a payload of so many bytes have a size of 128 bytes. */
+    /** A batch of one record with a payload of this size takes 128 bytes. */
     public static final int PAYLOAD_BYTES = 42;
 
     private final SimulatedDisk disk;
@@ -42,7 +42,7 @@ public final class LogFixture {
         return open(disk, disk, state);
     }
 
-    /** @param seen the disk as the log sees it, which stands before {@code disk} */
+    /** @param seen the disk that the log uses, which is {@code disk} or a wrapper around it */
     public static LogFixture open(SimulatedDisk disk, Disk seen, LogState state) throws IOException {
         return open(disk, seen, SEGMENT_BYTES, state);
     }
@@ -51,10 +51,10 @@ public final class LogFixture {
         return open(disk, seen, segmentBytes, 0, state);
     }
 
-    /** @param tailBytesMax how much of the newest batches is kept in memory; nothing, where a test does not say */
+    /** @param tailBytesMax the size of the tail cache; the other overloads disable the cache */
     public static LogFixture open(SimulatedDisk disk, Disk seen, int segmentBytes, long tailBytesMax, LogState state)
             throws IOException {
-        // A buffer of its usual size would cost more than all else that a test does to a log.
+        // Allocating a buffer of the production size would take longer than the rest of a test.
         LogStorage storage =
                 new LogStorage(new OpenFiles(seen, 16), ByteBuffer.allocate(700), new TailCache(tailBytesMax));
         return new LogFixture(disk, storage, SegmentLog.open(storage, DIRECTORY, segmentBytes, state));
@@ -94,18 +94,18 @@ public final class LogFixture {
         log.append(batch, 0);
     }
 
-    /** What a checkpoint of now would restore; forced. */
+    /** Fsyncs the log, and returns the state that a checkpoint would save now. */
     public LogState forced() throws IOException {
         log.force();
         return log.state();
     }
 
-    /** The same log, opened anew from its files. */
+    /** Reopens the log from its files. */
     public LogFixture reopened(LogState state) throws IOException {
         return open(disk, state);
     }
 
-    /** The same log after a recovery for which the journal had nothing. */
+    /** Reopens the log and completes its recovery, with no commands to replay. */
     public LogFixture recovered(LogState state) throws IOException {
         LogFixture recovered = reopened(state);
         recovered.log.completeRecovery();
@@ -118,14 +118,14 @@ public final class LogFixture {
                 .toList();
     }
 
-    /** The payloads from an offset to the end, read in pieces, each piece checked. */
+    /** Reads the payloads from an offset to the end in slices, and verifies each slice. */
     public List<String> payloadsFrom(long offset, int bytesMax) throws IOException, OffsetOutOfRangeException {
         List<String> payloads = new ArrayList<>();
         readInto(payloads, offset, bytesMax);
         return payloads;
     }
 
-    /** Adds the payloads from an offset on, up to the end or to what cannot be read. */
+    /** Adds the payloads from the given offset, up to the end of the log or the first read error. */
     public void readInto(List<String> payloads, long offset, int bytesMax)
             throws IOException, OffsetOutOfRangeException {
         LogCursor cursor = new LogCursor(offset);

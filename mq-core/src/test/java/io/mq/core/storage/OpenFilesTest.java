@@ -147,7 +147,7 @@ class OpenFilesTest {
         simulated.setHook((operation, path) -> {});
         assertThatIOException()
                 .isThrownBy(files::requireNoFailedForce)
-                .withMessageContaining("an earlier force failed")
+                .withMessageContaining("an earlier fsync failed")
                 .withRootCauseInstanceOf(IOException.class);
     }
 

@@ -22,7 +22,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Batches that are forced into their segment before the journal has them, and what a recovery makes of them. */
+/** Tests batches that are fsynced to their segment before they are journaled, and their recovery. */
 class PlacedBatchesTest {
 
     private static final int BATCH_BYTES = 128;
@@ -40,7 +40,7 @@ class PlacedBatchesTest {
         return DIRECTORY.resolve("%020d.log".formatted(base));
     }
 
-    /** Appends numbered records in batches of their own and places them. */
+    /** Appends numbered records, one per batch, and fsyncs them to their segment. */
     private List<RecordBatch> place(int from, int to) throws IOException {
         for (int number = from; number < to; number++) {
             fixture.append(TIME + number, payload(number));
@@ -138,7 +138,7 @@ class PlacedBatchesTest {
         assertThat(catchThrowableOfType(IOException.class, () -> place(20, 22))).hasMessage("Input/output error");
         fixture.disk().setHook((operation, path) -> {});
         assertThat(catchThrowableOfType(IOException.class, () -> place(22, 24)))
-                .hasMessageContaining("an earlier force failed");
+                .hasMessageContaining("an earlier fsync failed");
     }
 
     @Test
@@ -184,12 +184,12 @@ class PlacedBatchesTest {
         List<RecordBatch> placed = place(20, 22);
         assertThat(catchThrowableOfType(
                         CorruptFileException.class, () -> replay(afterPowerCut(), List.of(placed.get(1)))))
-                .hasMessageContaining("the journal has the batch of offset 21 here, the log that of 20");
+                .hasMessageContaining("the journal has the batch of offset 21 here, but the log expects offset 20");
         RecordBatch other = RecordBatch.wrap(ByteBuffer.wrap(bytesOf(placed.get(0))));
         other.stampAppendTime(TIME - 1);
         other.stamp(20, 0);
         assertThat(catchThrowableOfType(CorruptFileException.class, () -> replay(afterPowerCut(), List.of(other))))
-                .hasMessageContaining("batch header differs from what the journal has of it");
+                .hasMessageContaining("batch header differs from its copy in the journal");
     }
 
     private static byte[] bytesOf(RecordBatch batch) {

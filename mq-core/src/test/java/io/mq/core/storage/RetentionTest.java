@@ -12,7 +12,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Segments of 16 records each, one millisecond apart: what may be given up. */
+/** Tests which segments retention may delete. Each segment has 16 records, one millisecond apart. */
 class RetentionTest {
 
     private static final int SEGMENT_RECORDS = 16;
@@ -120,7 +120,7 @@ class RetentionTest {
                 .isZero();
     }
 
-    /** Files go with a later checkpoint; until then, retention comes by again. */
+    /** The files are deleted by a later checkpoint, and retention may run again before that. */
     @Test
     void whatIsGivenUpAndStillOnDiskDoesNotCount() throws Exception {
         for (int repetition = 0; repetition < 5; repetition++) {

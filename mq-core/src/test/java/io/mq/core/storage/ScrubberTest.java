@@ -46,7 +46,7 @@ class ScrubberTest {
         assertThat(read.get()).isGreaterThanOrEqualTo(BYTES);
     }
 
-    /** Larger than what is read at a time, in batches of all sizes, so that many begin in one piece and end in the next. */
+    /** The segment is larger than the read buffer and has batches of varying size, so many batches span two reads. */
     @Test
     void soundLargeSegmentIsReadWithoutAReport() throws IOException {
         SimulatedDisk large = new SimulatedDisk();
@@ -111,7 +111,7 @@ class ScrubberTest {
                                 .startsWith(fixture.files(".log").get(1).toString()));
     }
 
-    /** The budget is exceeded by one batch at the most; each batch is read twice, for its header and as a whole. */
+    /** The budget is exceeded by at most one batch. Each batch is read twice: first its header, then all of it. */
     @Test
     void stepReadsNoMoreThanItsBudget() throws IOException {
         AtomicLong read = new AtomicLong();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bytes of segments and indexes are turned over or cut off, one after the other, and the log is read. */
+/** Corrupts or truncates segments and indexes at each byte in turn, and reads the log. */
 @Tag("slow")
 class SegmentDamageTest {
 
@@ -73,7 +73,7 @@ class SegmentDamageTest {
         });
     }
 
-    /** What is wrong is that something is delivered that was not appended, or is skipped without a word. */
+    /** A reader must never get a record that was not appended, or silently skip one. */
     @Test
     void readerOfADamagedLogGetsARightBeginningAndThenTheError() throws Exception {
         flipABitOfEveryByte(".log", (file, content, at) -> {
@@ -138,7 +138,10 @@ class SegmentDamageTest {
                 .hasMessageContaining("batch with offset 2 expected, found offsets 3 to 3");
     }
 
-    /** A length in a damaged frame is bounded before memory is taken for it; a reader with a hint meets it first. */
+    /**
+     * A corrupt length is checked before memory is allocated for it. A cursor with a cached position reads that length
+     * first.
+     */
     @Test
     void hugeLengthOfADamagedBatchTakesNoMemory() throws Exception {
         Path active = fixture.files(".log").get(2);

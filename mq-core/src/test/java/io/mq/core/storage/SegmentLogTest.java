@@ -122,7 +122,7 @@ class SegmentLogTest {
         log.advanceStart(10);
         OffsetOutOfRangeException below =
                 catchThrowableOfType(OffsetOutOfRangeException.class, () -> log.read(new LogCursor(9), 1));
-        assertThat(below).hasMessageContaining("offset 9 is outside the log, which has 10 to 30");
+        assertThat(below).hasMessageContaining("offset 9 is outside the log's range of 10 to 30");
         assertThat(below.start()).isEqualTo(10);
         assertThat(below.end()).isEqualTo(30);
         assertThat(catchThrowableOfType(OffsetOutOfRangeException.class, () -> log.read(new LogCursor(31), 1)))
@@ -302,7 +302,7 @@ class SegmentLogTest {
         assertThat(log.state()).isEqualTo(new LogState(3, 20, 16, 4 * 128, TIME + 19));
     }
 
-    /** An error of a later write-back would reach nobody through a closed file. */
+    /** After a file is closed, a write-back error would go unreported. */
     @Test
     void writtenSegmentIsForcedBeforeItsFileIsClosed() throws IOException {
         fixture.append(10);
@@ -326,7 +326,7 @@ class SegmentLogTest {
                                 assertThat(durable).isEqualTo(fixture.disk().content(file))));
     }
 
-    /** A checkpoint of a thousand partitions would wait for the disk two thousand times. */
+    /** Otherwise a checkpoint of a thousand partitions would need two thousand fsyncs. */
     @Test
     void forcePassesOverWhatIsOnDisk() throws IOException {
         fixture.append(1).forced();

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A log is opened from what a crash left of its files, as a checkpoint knew it. */
+/** Opens a log from its checkpointed state and the files that survived a crash. */
 class SegmentRecoveryTest {
 
     private LogFixture fixture;
@@ -71,7 +71,7 @@ class SegmentRecoveryTest {
         assertThat(found.append(60).payloads()).isEqualTo(expected(0, 80));
     }
 
-    /** A later checkpoint would take them for segments of the log. */
+    /** A later checkpoint would mistake the deleted files for segments of the log. */
     @Test
     void deletedSegmentsDoNotComeBackAfterAPowerCut() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
@@ -102,7 +102,7 @@ class SegmentRecoveryTest {
             fixture.disk().setContent(segment(16), Arrays.copyOf(sound, length));
             assertThat(catchThrowableOfType(CorruptFileException.class, () -> fixture.reopened(checkpoint)))
                     .hasMessageContaining("%s@%d: segment file ends here", segment(16), length)
-                    .hasMessageContaining("a checkpoint has forced %d bytes", sound.length);
+                    .hasMessageContaining("a checkpoint has fsynced %d bytes", sound.length);
         }
     }
 
@@ -194,7 +194,7 @@ class SegmentRecoveryTest {
                 .hasMessage("Input/output error");
         fixture.append(1);
         assertThat(catchThrowableOfType(IOException.class, () -> fixture.log().force()))
-                .hasMessageContaining("an earlier force failed")
+                .hasMessageContaining("an earlier fsync failed")
                 .hasRootCauseMessage("Input/output error");
         assertThat(forces).as("forces, the failed one included").hasValue(1);
     }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Segments whose batches become longer while they are read. */
+/** Rewrites segments with longer batches while readers are using them. */
 class SegmentRewriteTest {
 
     private static final int RECORDS = 60;
@@ -34,7 +34,7 @@ class SegmentRewriteTest {
         fixture.log().checkpointed(checkpoint);
     }
 
-    /** Stands for encryption: the payload is longer, the record's number is the same. */
+    /** Simulates encryption: the payload gets longer, and the record keeps its number. */
     private static RecordBatch longer(RecordBatch batch) {
         int number = (int) batch.baseOffset();
         RecordBatch longer =
@@ -85,7 +85,7 @@ class SegmentRewriteTest {
         }
     }
 
-    /** Its place is one of the old file. */
+    /** The cursor's cached position refers to the old file. */
     @Test
     void readerGoesOnWhereItWas() throws Exception {
         for (int offset = 1; offset < 14; offset++) {
@@ -107,7 +107,7 @@ class SegmentRewriteTest {
         }
     }
 
-    /** At each operation on the disk, by a reader that knows nothing and by one that has a place. */
+    /** Reads at each disk operation, both with a new cursor and with one that has a cached position. */
     @Test
     void readersFindEverythingWhileTheFileIsExchanged() throws Exception {
         int[] reads = new int[1];
@@ -182,7 +182,7 @@ class SegmentRewriteTest {
             fixture.log().deleteObsolete();
             assertThat(rewrite.advance(10_000)).isTrue();
         } catch (NoSuchFileException e) {
-            // Or it is found out earlier.
+            // The rewrite may also detect the deletion earlier.
         }
         assertThat(fixture.files(".log").get(0).toString()).doesNotContain("/00000000000000000000");
         assertThat(numbers(fixture, 30)).isEqualTo(numbersFrom(30));

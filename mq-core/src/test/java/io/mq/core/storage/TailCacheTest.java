@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Readers at the end of a log are served from memory, and get what they would get from the file. */
 class TailCacheTest {
 
-    /** Ten batches of one record, with what keeping them costs. */
+    /** The size of ten batches of one record, including the cache's overhead. */
     private static final int TEN_BATCHES = 10 * (128 + 200);
 
     private final SimulatedDisk disk = new SimulatedDisk();
