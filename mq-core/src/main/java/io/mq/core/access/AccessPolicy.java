@@ -1,7 +1,5 @@
 package io.mq.core.access;
 
-import io.mq.core.access.AccessEntry.Key;
-import io.mq.core.access.AccessEntry.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -158,11 +156,11 @@ public final class AccessPolicy {
         return rulesBySubject.getOrDefault(subject, Set.of());
     }
 
-    public boolean contains(Key key) {
+    public boolean contains(AccessEntry.Key key) {
         return find(key).isPresent();
     }
 
-    public Optional<AccessEntry> find(Key key) {
+    public Optional<AccessEntry> find(AccessEntry.Key key) {
         return switch (key.type()) {
             case USER -> user(key.name()).map(User::toEntry);
             case TOKEN -> token(key.name()).map(AccessToken::toEntry);
@@ -200,7 +198,7 @@ public final class AccessPolicy {
         changed();
     }
 
-    private long heapBytes(Key key) {
+    private long heapBytes(AccessEntry.Key key) {
         return find(key).map(AccessEntry::heapBytes).orElse(0L);
     }
 
@@ -216,11 +214,11 @@ public final class AccessPolicy {
      *
      * @return the keys of all removed entries
      */
-    public List<Key> remove(Key key) {
-        List<Key> gone = new ArrayList<>();
+    public List<AccessEntry.Key> remove(AccessEntry.Key key) {
+        List<AccessEntry.Key> gone = new ArrayList<>();
         if (contains(key)) {
             gone.add(key);
-            if (key.type() == Type.USER) {
+            if (key.type() == AccessEntry.Type.USER) {
                 gone.addAll(belongingTo(key.name()));
             }
             gone.forEach(this::forget);
@@ -229,25 +227,25 @@ public final class AccessPolicy {
         return gone;
     }
 
-    private List<Key> belongingTo(String user) {
-        List<Key> keys = new ArrayList<>();
+    private List<AccessEntry.Key> belongingTo(String user) {
+        List<AccessEntry.Key> keys = new ArrayList<>();
         tokens.values().stream()
                 .filter(token -> token.owner().equals(user))
-                .forEach(token -> keys.add(new Key(Type.TOKEN, token.id())));
+                .forEach(token -> keys.add(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id())));
         rules.forEach((id, rule) -> {
             if (rule.subject().equals(Subject.user(user))) {
-                keys.add(new Key(Type.RULE, id));
+                keys.add(new AccessEntry.Key(AccessEntry.Type.RULE, id));
             }
         });
         String quota = Subject.user(user).toString();
         if (quotas.containsKey(quota)) {
-            keys.add(new Key(Type.QUOTA, quota));
+            keys.add(new AccessEntry.Key(AccessEntry.Type.QUOTA, quota));
         }
-        topicsCreatedBy(user).forEach(topic -> keys.add(new Key(Type.TOPIC_CREATOR, topic)));
+        topicsCreatedBy(user).forEach(topic -> keys.add(new AccessEntry.Key(AccessEntry.Type.TOPIC_CREATOR, topic)));
         return keys;
     }
 
-    private void forget(Key key) {
+    private void forget(AccessEntry.Key key) {
         heapBytes.addAndGet(-heapBytes(key));
         switch (key.type()) {
             case USER -> users.remove(key.name());

@@ -1,6 +1,5 @@
 package io.mq.core.access;
 
-import io.mq.core.access.AccessEntry.Type;
 import java.util.Map;
 
 /**
@@ -25,7 +24,7 @@ public record AccessRule(boolean allows, Subject subject, Permission permission)
 
     public AccessEntry toEntry() {
         return AccessEntry.of(
-                Type.RULE,
+                AccessEntry.Type.RULE,
                 id(),
                 Map.of(
                         EFFECT,

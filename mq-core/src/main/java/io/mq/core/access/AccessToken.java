@@ -1,6 +1,5 @@
 package io.mq.core.access;
 
-import io.mq.core.access.AccessEntry.Type;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +67,7 @@ public record AccessToken(
         if (shown(limits).length() > AccessEntry.TEXT_CHARS_MAX) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "limits: %d are too many for a token; name prefixes instead".formatted(limits.size()),
+                    "limits: %d are too many for a token; use prefixes instead".formatted(limits.size()),
                     Map.of("field", "limits"));
         }
         return new AccessToken(hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits);
@@ -95,7 +94,7 @@ public record AccessToken(
         fields.put(CREATED_AT, Long.toString(createdAt.toEpochMilli()));
         end.ifPresent(time -> fields.put(END, Long.toString(time.toEpochMilli())));
         fields.put(LIMITS, shown(limits));
-        return AccessEntry.of(Type.TOKEN, id, fields);
+        return AccessEntry.of(AccessEntry.Type.TOKEN, id, fields);
     }
 
     private static String shown(List<Permission> limits) {

@@ -8,10 +8,10 @@ import java.util.Map;
 /** The kinds of limit that a {@link Quota} can set. The constant names are stored and must not change. */
 public enum Bound {
     /** Byte rates have a minimum because a lower rate would delay a single message for minutes. */
-    PUBLISH_BYTES("publishBytes", "bytes each second", 1_024),
-    CONSUME_BYTES("consumeBytes", "bytes each second", 1_024),
-    PUBLISH_MESSAGES("publishMessages", "messages each second", 1),
-    CONSUME_MESSAGES("consumeMessages", "messages each second", 1),
+    PUBLISH_BYTES("publishBytes", "bytes per second", 1_024),
+    CONSUME_BYTES("consumeBytes", "bytes per second", 1_024),
+    PUBLISH_MESSAGES("publishMessages", "messages per second", 1),
+    CONSUME_MESSAGES("consumeMessages", "messages per second", 1),
     /** Open gRPC connections to one node. */
     CONNECTIONS("connections", "connections to a node", 1),
     /** Topics that the user has created and that still exist, in the whole cluster. */
@@ -36,7 +36,7 @@ public enum Bound {
         if (value < min) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "%s must be at least %d, found %d; leave it out for no bound".formatted(field, min, value),
+                    "%s must be at least %d, found %d; omit it for no limit".formatted(field, min, value),
                     Map.of("field", field));
         }
     }
@@ -49,7 +49,7 @@ public enum Bound {
     public BrokerException exceeded(long max, String advice) {
         return BrokerException.of(
                 Reason.QUOTA_EXCEEDED,
-                "more than this user's quota of %d %s; %s, or have an administrator raise it"
+                "exceeded this user's quota of %d %s; %s, or ask an administrator to raise the quota"
                         .formatted(max, unit, advice),
                 Map.of("quota", field, "max", Long.toString(max)));
     }

@@ -45,8 +45,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
             throw invalid(
                     "resource",
                     pattern.isEmpty() ? kind : kind + ":" + pattern,
-                    "topic:NAME, group:NAME or cluster, where a NAME may end with a star, as in orders.*, and have"
-                            + " %u in it for the user's own");
+                    "topic:NAME, group:NAME or cluster, where NAME may end with an asterisk, as in orders.*, and may contain %u for the user name");
         }
         return new Permission(operations(operations, found), found, name, isPrefix);
     }
@@ -73,7 +72,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
         String[] words = text.strip().split("\\s+", -1);
         if (words.length != 2) {
             throw invalid(
-                    "permission", text, "operations and what they are for, as in: publish,describe topic:orders.*");
+                    "permission", text, "operations followed by a resource, as in: publish,describe topic:orders.*");
         }
         return of(List.of(words[0].split(",", -1)), words[1]);
     }
@@ -95,7 +94,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
 
     private static BrokerException unknown(String operation, Resource.Kind kind) {
         return invalid(
-                "operations", operation, "for a %s all, or some of %s".formatted(kind, shown(kind.operations())));
+                "operations", operation, "%s operations: all, or any of %s".formatted(kind, shown(kind.operations())));
     }
 
     private static <T extends Enum<T>> Optional<T> find(Collection<T> values, String name) {
@@ -131,7 +130,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
      */
     public Resource theOne() {
         if (isPrefix || pattern.contains(USER)) {
-            throw invalid("resource", resource(), "the name of one");
+            throw invalid("resource", resource(), "the name of a single resource");
         }
         return new Resource(kind, pattern);
     }

@@ -26,6 +26,7 @@ public record Resource(Kind kind, String name) {
         /** {@code ALTER} covers draining, removing and upgrading nodes. {@code ADMINISTER} covers access control. */
         CLUSTER(Operation.DESCRIBE, Operation.ALTER, Operation.ADMINISTER);
 
+        @SuppressWarnings("ImmutableEnumChecker") // Never modified, and callers get a copy.
         private final Set<Operation> operations;
 
         Kind(Operation first, Operation... more) {

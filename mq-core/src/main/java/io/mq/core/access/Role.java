@@ -16,6 +16,7 @@ public enum Role {
     CONSUMER("consume topic:*", "consume group:*"),
     VIEWER("describe topic:*", "describe group:*", "describe cluster");
 
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     private final List<Permission> permissions;
 
     Role(String... permissions) {

@@ -40,7 +40,7 @@ public record Subject(Kind kind, String name) {
         if (!isValid) {
             throw BrokerException.of(
                     Reason.INVALID_NAME,
-                    "%s is not a valid name: use 1 to %d characters without ',', '*' and '%%', and no blanks around them"
+                    "%s is not a valid name: use 1 to %d characters without ',', '*' and '%%', and no leading or trailing spaces"
                             .formatted(field, CHARS_MAX),
                     Map.of("field", field));
         }

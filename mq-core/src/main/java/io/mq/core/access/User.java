@@ -1,6 +1,5 @@
 package io.mq.core.access;
 
-import io.mq.core.access.AccessEntry.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
 
     public AccessEntry toEntry() {
         return change(name, passwordHash, Optional.of(roles))
-                .with(AccessEntry.of(Type.USER, name, Map.of(ORIGIN, origin)));
+                .with(AccessEntry.of(AccessEntry.Type.USER, name, Map.of(ORIGIN, origin)));
     }
 
     /** Creates a partial entry that contains only the given fields. */
@@ -39,7 +38,7 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
         Map<String, String> fields = new HashMap<>();
         passwordHash.ifPresent(hash -> fields.put(PASSWORD, hash));
         roles.ifPresent(names -> fields.put(ROLES, String.join(",", new TreeSet<>(names))));
-        return AccessEntry.of(Type.USER, name, fields);
+        return AccessEntry.of(AccessEntry.Type.USER, name, fields);
     }
 
     public static User of(AccessEntry entry) {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * The slots of a queue, ordered by offset and grouped into pages. A checkpoint writes only the changed pages. A search
  * by status or due time skips pages without a match, so no per-message index is needed.
  */
+@SuppressWarnings("EnumOrdinal") // Per-status values are kept in primitive arrays to avoid boxing.
 final class Slots {
     private static final int PAGE_OFFSETS = 1024;
 

@@ -66,6 +66,7 @@ public enum CommandType {
     private final byte number;
     private final int level;
     private final Class<? extends Command<?>> command;
+    @SuppressWarnings("ImmutableEnumChecker") // The readers are stateless.
     private final Function<ByteBuffer, ? extends Command<?>> reader;
 
     /** Creates a type that is allowed at every feature level. */

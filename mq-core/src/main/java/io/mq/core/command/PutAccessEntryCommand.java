@@ -38,6 +38,7 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     }
 
     @Override
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
     public void writeTo(ByteBuffer target) {
         target.put((byte) expected.ordinal());
         AccessKeys.put(target, entry.key());

@@ -16,8 +16,7 @@ public final class AccessSettings {
             "name",
             "off",
             "off, optional, required",
-            "Who has to sign in: nobody, and everybody may do everything; whoever wants to, and is held to the rules"
-                    + " then; everybody.",
+            "Whether clients must authenticate. With off, all operations are allowed. With optional, the access rules apply only to clients that authenticate.",
             text -> SignIn.valueOf(oneOf(text, "off", "optional", "required")));
 
     /** The parsed value is the name of a constant of {@code io.mq.core.session.CertificateUsers}. */
@@ -26,8 +25,7 @@ public final class AccessSettings {
             "name",
             "common-name",
             "common-name, email, dns, uri",
-            "Where a client's certificate has the user's name: in its subject, or in its first alternative name of a kind,"
-                    + " of a URI the last part.",
+            "The field of a client certificate that holds the user name: the subject's common name, or the first subject alternative name of the given type. For a URI, the last segment is used.",
             text -> oneOf(text, "common-name", "email", "dns", "uri"));
 
     public static final Setting<Boolean> OPEN_REFLECTION = GROUP.add(
@@ -35,35 +33,33 @@ public final class AccessSettings {
             "boolean",
             "false",
             "true, false",
-            "Whether gRPC's reflection, by which tools learn what calls there are, needs no user where others sign in.",
+            "Whether gRPC server reflection is allowed without authentication when other calls require it.",
             text -> Boolean.valueOf(oneOf(text, "true", "false")));
 
     public static final Setting<Optional<Path>> FIRST_ADMINISTRATOR_FILE = GROUP.file(
             "mq.access.first-administrator-file",
-            "readable file as 'mq secure' writes it; empty for none",
-            "A first-administrator.properties outside the data directory, such as in a secret. It is left as it is,"
-                    + " and used only while there is no user at all.");
+            "readable file written by 'mq secure'; empty for none",
+            "A first-administrator.properties file outside the data directory, for example in a secret. It is never modified, and is used only while no user exists.");
 
     public static final Setting<Long> AUDIT_BYTES = GROUP.bytes(
             "mq.access.audit-bytes",
             "100MiB",
             0,
             100 * SettingGroup.GIB,
-            "How much is kept, in audit/ in the data directory, of who has changed something and who was refused, where"
-                    + " anybody signs in; 0 for nothing.");
+            "Maximum size of the audit log, in audit/ in the data directory. The log records changes and denied operations if authentication is enabled. 0 disables it.");
 
     public static final Setting<TrustedProxies> TRUSTED_PROXIES = GROUP.add(
             "mq.access.trusted-proxies",
             "addresses",
             "",
             "IP addresses and CIDR ranges, separated by commas",
-            "The reverse proxies whose Forwarded and X-Forwarded-* headers name the client and the URL that it used.",
+            "The reverse proxies whose Forwarded and X-Forwarded-* headers are trusted for the client's address and the request URL.",
             TrustedProxies::parse);
 
     private AccessSettings() {}
 
     private static String oneOf(String text, String... names) {
-        Parsers.require(List.of(names).contains(text), "is not one of these");
+        Parsers.require(List.of(names).contains(text), "is not an allowed value");
         return text.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 }

@@ -31,19 +31,19 @@ public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> na
         if (parts.stream().noneMatch(part -> part.startsWith(DNS))) {
             return of(parts.stream().map(ClusterSeeds::node).toList());
         }
-        Parsers.require(parts.size() == 1, "has a dns:name beside others; give that alone, or addresses alone");
+        Parsers.require(parts.size() == 1, "combines a dns:name with other entries; specify either one dns:name or a list of addresses");
         HostAndPort name = node(parts.get(0).substring(DNS.length()));
         Parsers.require(
                 !SocketAddresses.isAddress(name.host()),
-                "has an address behind dns:, where a name is to be; leave dns: away for an address");
+                "has an IP address after dns:, which needs a host name; omit dns: for an address");
         return new ClusterSeeds(List.of(), Optional.of(name));
     }
 
     /** Parses the cluster address of a node, which needs an explicit host and port. */
     static HostAndPort node(String text) {
         HostAndPort address = SocketAddresses.parse(text);
-        Parsers.require(!address.host().isEmpty(), "has no host; name the one that the other nodes reach");
-        Parsers.require(address.port() >= 1 && address.port() <= PORT_MAX, "has no such port");
+        Parsers.require(!address.host().isEmpty(), "has no host; specify a host that the other nodes can reach");
+        Parsers.require(address.port() >= 1 && address.port() <= PORT_MAX, "has an invalid port");
         return address;
     }
 }

@@ -14,17 +14,16 @@ public final class ClusterSettings {
             "mq.cluster.addr",
             "host:port",
             "",
-            "port 1 to 65534, and the one after it is used too; empty for a node without a cluster",
-            "Where the other nodes of the cluster reach this one.",
+            "port 1 to 65534, and the next port is also used; empty for a standalone node",
+            "The address at which the other nodes of the cluster reach this node.",
             ClusterSettings::address);
 
     public static final Setting<ClusterSeeds> SEEDS = GROUP.add(
             "mq.cluster.seeds",
             "host:port, … or dns:name:port",
             "",
-            "addresses as in mq.cluster.addr, or one name that the DNS has all nodes' addresses for, and the port of"
-                    + " all; empty for this node's alone",
-            "Nodes by which this one finds its cluster; the same for all, and enough that one of them is always there.",
+            "addresses as in mq.cluster.addr, or one DNS name that resolves to all nodes, with their common port; empty for only this node's address",
+            "The nodes through which this node discovers its cluster. Use the same list on all nodes, and list enough nodes that one is always running.",
             ClusterSeeds::parse);
 
     public static final Setting<Optional<Integer>> SIZE = GROUP.add(
@@ -32,8 +31,7 @@ public final class ClusterSettings {
             "number",
             "",
             "1 to 15",
-            "How many nodes without data form a new cluster: by default as many as mq.cluster.seeds lists, to be given"
-                    + " where that is a dns:name. Of no matter once there is one.",
+            "The number of empty nodes that form a new cluster. Defaults to the number of mq.cluster.seeds, and is required if that is a dns:name. Ignored once the cluster exists.",
             text -> text.isEmpty()
                     ? Optional.empty()
                     : Optional.of(Parsers.integer(1, 15).apply(text)));
@@ -43,8 +41,7 @@ public final class ClusterSettings {
             "number",
             "1",
             "1 to 64",
-            "Over how many logs the cluster spreads its topics' partitions, each led by a node; the same for all"
-                    + " nodes, and for good once the cluster is formed. Topics that are there before stay in the first.",
+            "The number of shards (Raft groups, each with its own leader) over which partitions are spread. Must be the same on all nodes, and cannot change once the cluster is formed. Topics that existed before then stay in the first shard.",
             Parsers.integer(1, 64));
 
     public static final Setting<Integer> REPLICATION_FACTOR = GROUP.add(
@@ -52,44 +49,40 @@ public final class ClusterSettings {
             "number",
             "3",
             "1, 3 or 5",
-            "How many nodes' replicas of a shard vote: a majority of them has what is acknowledged. Further nodes keep"
-                    + " replicas that nobody waits for, and take the place of a voter that is gone for 30 s. The same for"
-                    + " all nodes.",
+            "The number of voting replicas per shard. A write is acknowledged once a majority of them has stored it. Additional nodes keep non-voting replicas, and replace a voter that has been down for 30 s. Must be the same on all nodes.",
             Parsers.oneOf(1, 3, 5));
 
     public static final Setting<Optional<Path>> STACK = GROUP.file(
             "mq.cluster.stack",
-            "readable XML file of JGroups 5; empty for the one that comes with mq",
-            "The protocols by which nodes find and watch each other, in place of server-config/jgroups/mq-tcp.xml.");
+            "readable JGroups 5 XML file; empty for the bundled file",
+            "The JGroups protocol stack for node discovery and failure detection. Replaces server-config/jgroups/mq-tcp.xml.");
 
     public static final Setting<Optional<Path>> TLS_KEYSTORE = GROUP.file(
             "mq.cluster.tls.keystore",
             "readable PEM or PKCS12 file; empty for no TLS between nodes",
-            "The node's private key and certificate, by which the other nodes know it. The certificate names the host"
-                    + " of mq.cluster.addr.");
+            "The private key and certificate with which this node authenticates to other nodes. The certificate must name the host of mq.cluster.addr.");
 
     public static final Setting<Optional<Path>> TLS_KEYSTORE_PASSWORD_FILE = GROUP.file(
             "mq.cluster.tls.keystore-password-file",
-            "readable file with the password and nothing else; empty for a plain PEM file",
-            "Where the password of the keystore, or of the encrypted key in it, is read.");
+            "readable file containing only the password; empty for an unencrypted PEM file",
+            "The file with the password of the keystore or of its encrypted key.");
 
     public static final Setting<Optional<Path>> TLS_TRUSTSTORE = GROUP.file(
             "mq.cluster.tls.truststore",
-            "readable PEM or PKCS12 file; goes with mq.cluster.tls.keystore",
-            "The certificate of the authority that signs the nodes' certificates: whoever has one of those is a node.");
+            "readable PEM or PKCS12 file; required with mq.cluster.tls.keystore",
+            "The certificate of the CA that signs node certificates. Any peer with a certificate from this CA is trusted as a node.");
 
     public static final Setting<Optional<Path>> TLS_TRUSTSTORE_PASSWORD_FILE = GROUP.file(
             "mq.cluster.tls.truststore-password-file",
-            "readable file with the password and nothing else; empty for that of the keystore",
-            "Where the password of the truststore is read.");
+            "readable file containing only the password; empty to use the keystore password",
+            "The file with the password of the truststore.");
 
     public static final Setting<TlsStage> TLS_STAGE = GROUP.add(
             "mq.cluster.tls.stage",
             "name",
             "require",
             "accept, dial, require",
-            "For switching TLS between nodes on while the cluster serves: the node accepts TLS beside plain text;"
-                    + " it also dials with TLS; it refuses plain text. Only the last keeps strangers out.",
+            "The stage in enabling TLS between the nodes of a running cluster: accept allows incoming TLS and plaintext, dial also uses TLS for outgoing connections, and require rejects plaintext. Only require keeps unauthenticated peers out.",
             TlsStage::parse);
 
     public static final Setting<Duration> ELECTION_TIMEOUT = GROUP.duration(
@@ -97,15 +90,14 @@ public final class ClusterSettings {
             "500ms",
             Duration.ofMillis(100),
             Duration.ofSeconds(30),
-            "How long a node waits for its leader at least, and twice as long at most, before it stands for election.");
+            "The minimum time that a node waits to hear from its leader before it starts an election. The maximum is twice as long.");
 
     public static final Setting<Long> SNAPSHOT_BYTES_PER_SECOND = GROUP.bytes(
             "mq.cluster.snapshot-bytes-per-second",
             "100MiB",
             SettingGroup.MIB,
             10 * SettingGroup.GIB,
-            "How fast a node that was away for long, or begins with an empty directory, takes over what the others"
-                    + " have: the slower, the less producers and consumers notice meanwhile.");
+            "The rate at which a node fetches a snapshot after a long outage or when it starts with an empty directory. A lower rate has less impact on producers and consumers.");
 
     private ClusterSettings() {}
 

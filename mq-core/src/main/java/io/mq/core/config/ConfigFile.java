@@ -60,7 +60,7 @@ public final class ConfigFile {
         } catch (NoSuchFileException e) {
             throw unreadable(path, "there is no such file", e);
         } catch (AccessDeniedException e) {
-            throw unreadable(path, "this user may not read it", e);
+            throw unreadable(path, "permission denied", e);
         } catch (IllegalArgumentException e) {
             throw unreadable(path, e.getMessage(), e);
         } catch (IOException e) {
@@ -82,7 +82,7 @@ public final class ConfigFile {
     private static StartupException unreadable(Path path, String cause, Exception e) {
         return new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
-                "cannot read the configuration file %s: %s; give a readable file of lines such as mq.addr=[::1]:50051"
+                "cannot read the configuration file %s: %s; specify a readable file with lines such as mq.addr=[::1]:50051"
                         .formatted(path, cause),
                 e);
     }
@@ -114,14 +114,14 @@ public final class ConfigFile {
         }
         String given = "%s=%s ".formatted(key, CONTROL.matcher(value).replaceAll("?"));
         if (leading.contains(key)) {
-            complaints.add(given + "cannot be set in the file that it names");
+            complaints.add(given + "cannot be set in a file whose location it determines");
         }
         if (CONTROL.matcher(value).find()) {
             complaints.add(
-                    given + "has a character in it that cannot be seen; save the file as UTF-8, and write \\\\ for \\");
+                    given + "contains an invisible character; save the file as UTF-8, and write \\\\ for \\");
         }
         if (COMMENT_BEHIND.matcher(value).matches()) {
-            complaints.add(given + "has a comment behind it; give that a line of its own, or the value quotes");
+            complaints.add(given + "has a trailing comment; move the comment to its own line, or quote the value");
         }
     }
 

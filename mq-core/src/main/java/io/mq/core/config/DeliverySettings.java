@@ -12,14 +12,14 @@ public final class DeliverySettings {
             "5m",
             Duration.ofMillis(100),
             SettingGroup.DAY,
-            "How long a group member may leave messages waiting before others get its partitions.");
+            "How long a group member may leave messages waiting before its partitions are reassigned.");
 
     public static final Setting<Duration> RELEASE_TIMEOUT = GROUP.duration(
             "mq.delivery.release-timeout",
             "30s",
             Duration.ofMillis(100),
             SettingGroup.DAY,
-            "How long a consumer (Consume) may take to be through with a partition that goes to another one.");
+            "How long a consumer (Consume) may take to release a partition that is being reassigned.");
 
     public static final Setting<Integer> DELIVERY_THREADS =
             GROUP.integer("mq.delivery.threads", "4", 1, 256, "Threads that read stored messages for subscribers.");
@@ -29,14 +29,14 @@ public final class DeliverySettings {
             "1MiB",
             0,
             SettingGroup.GIB,
-            "How much of the newest messages is kept in memory for consumers that are at the end.");
+            "Size of the in-memory cache of the newest messages, which serves consumers that have caught up.");
 
     public static final Setting<Long> QUEUE_STATE_BYTES_MAX = GROUP.bytes(
             "mq.queues.state-bytes-max",
             "40MiB",
             64 * SettingGroup.KIB,
             64 * SettingGroup.GIB,
-            "How much of the heap the unsettled and dead messages of all queue groups may take. Unless it is set, it grows with a heap of more than 384 MiB.");
+            "Heap budget for the unsettled and dead messages of all queue groups. If unset, it grows with heap sizes above 384 MiB.");
 
     private DeliverySettings() {}
 }

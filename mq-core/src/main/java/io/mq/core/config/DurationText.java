@@ -19,7 +19,7 @@ public final class DurationText {
 
     /** @throws IllegalArgumentException if the text is not a valid duration */
     public static Duration parse(String text) {
-        Matcher quantity = Parsers.quantity(text, "is no time span such as 250ms, 10s, 5m, 2h or 7d");
+        Matcher quantity = Parsers.quantity(text, "is not a duration such as 250ms, 10s, 5m, 2h or 7d");
         Duration unit = UNITS.get(quantity.group(2).toLowerCase(Locale.ROOT));
         Parsers.require(unit != null, "needs a unit: ms, s, m, h or d");
         try {

@@ -10,17 +10,16 @@ public final class EncryptionSettings {
 
     public static final Setting<Optional<Path>> MASTER_KEY_FILE = GROUP.file(
             "mq.encryption.master-key-file",
-            "readable file with 32 random bytes on a line, in hex or base64; empty to store messages as they are",
-            "The master key, under which everything is encrypted that is stored from then on. Without it the data cannot be"
-                    + " read, ever. Further lines are former keys, or 'spare KEY' for shredding a topic.");
+            "readable file with 32 random bytes on a line, in hex or base64; empty to store messages unencrypted",
+            "The master key for encryption at rest. Once it is set, all new data is encrypted, and cannot be recovered without the key. Additional lines hold previous keys, or 'spare KEY' for shredding a topic.");
 
     /** The key is not validated here, because configuration error messages include the value. */
     public static final Setting<String> MASTER_KEY = GROUP.add(
             "mq.encryption.master-key",
             "key",
             "",
-            "as in mq.encryption.master-key-file, with commas between several; not together with it",
-            "The master key itself, to be given as an environment variable: command lines can be seen by others.",
+            "keys as in mq.encryption.master-key-file, separated by commas; cannot be combined with that setting",
+            "The master key itself. Pass it as an environment variable, because other users can see command lines.",
             text -> text);
 
     public static final Setting<Long> BYTES_PER_SECOND = GROUP.bytes(
@@ -28,8 +27,7 @@ public final class EncryptionSettings {
             "32MiB",
             0,
             SettingGroup.GIB,
-            "How fast messages are encrypted in the background that were stored before there was a master key, a segment at"
-                    + " least; 0 leaves them as they are.");
+            "The rate of background encryption for messages that were stored before a master key was set. At least one segment is encrypted at a time. 0 leaves these messages unencrypted.");
 
     private EncryptionSettings() {}
 }

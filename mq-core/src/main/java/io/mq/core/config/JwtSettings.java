@@ -19,25 +19,24 @@ public final class JwtSettings {
             "mq.access.jwt.keys",
             "path or URL",
             "",
-            "readable file or https URL; empty for no sign-in by JWT",
-            "The public keys of the single sign-on, as a JWK set. They are read again every minute, and when a token comes"
-                    + " with another one.",
+            "readable file or https URL; empty to disable JWT authentication",
+            "The public keys of the single sign-on provider, as a JWK set. They are reloaded every minute, and when a token refers to an unknown key.",
             JwtSettings::keys);
 
     public static final Setting<String> ISSUER = GROUP.add(
             "mq.access.jwt.issuer",
             "text",
             "",
-            "needed with mq.access.jwt.keys",
-            "Who must have made a token: its claim iss.",
+            "required with mq.access.jwt.keys",
+            "The issuer that a token's iss claim must name.",
             text -> text);
 
     public static final Setting<String> AUDIENCE = GROUP.add(
             "mq.access.jwt.audience",
             "text",
             "",
-            "needed with mq.access.jwt.keys",
-            "For whom a token must have been made: one of its claim aud.",
+            "required with mq.access.jwt.keys",
+            "The audience that a token's aud claim must contain.",
             text -> text);
 
     public static final Setting<String> USER_CLAIM = GROUP.add(
@@ -53,7 +52,7 @@ public final class JwtSettings {
             "text",
             "roles",
             "name of a claim, which may be a URL, or a path with dots such as realm_access.roles",
-            "The claim with the user's roles: a list, or words in a text.",
+            "The claim with the user's roles, as a list or as a string of words.",
             JwtSettings::claim);
 
     private JwtSettings() {}
@@ -65,11 +64,11 @@ public final class JwtSettings {
         if (!URL.matcher(text).matches()) {
             return Optional.of(Parsers.path(text).toUri());
         }
-        Parsers.require(PRIVATE_URL.matcher(text).matches(), "could be changed on the way; use https");
+        Parsers.require(PRIVATE_URL.matcher(text).matches(), "could be tampered with in transit; use https");
         try {
             return Optional.of(new URI(text));
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("is no URL", e);
+            throw new IllegalArgumentException("is not a URL", e);
         }
     }
 

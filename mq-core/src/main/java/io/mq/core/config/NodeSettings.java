@@ -14,25 +14,25 @@ public final class NodeSettings {
     public static final Setting<HostAndPort> ADDR = GROUP.address(
             "mq.addr",
             "[::1]:50051",
-            "Where gRPC listens. With the default, 127.0.0.1:50051 too, as far as the host has both.");
+            "The gRPC listen address. With the default, the node also listens on 127.0.0.1:50051 if the host has both addresses.");
 
     public static final Setting<HostAndPort> HTTP_ADDR =
-            GROUP.address("mq.http-addr", "127.0.0.1:8080", "Where REST, metrics and health listen.");
+            GROUP.address("mq.http-addr", "127.0.0.1:8080", "The listen address for REST, metrics and health checks.");
 
     public static final Setting<String> NODE_ID = GROUP.add(
             "mq.node-id",
             "name",
             "",
-            "1 to 63 letters, digits, '-', '_' and '.', a letter or digit first; empty for one that is made up",
-            "What this node is called in its cluster; stays what it was at the node's first start in it.",
+            "1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit; empty for a generated id",
+            "The name of this node in its cluster. It is fixed when the node first starts in the cluster.",
             NodeSettings::nodeId);
 
     public static final Setting<Path> DATA_DIR = GROUP.add(
             "mq.data-dir",
             "path",
             "data/mq",
-            "writable directory, for one process",
-            "Where everything is stored; relative paths start at the working directory.",
+            "writable directory, used by only one process",
+            "The directory for all stored data. A relative path is resolved against the working directory.",
             NodeSettings::dataDirectory);
 
     public static final Setting<String> CONFIG = GROUP.add(
@@ -40,7 +40,7 @@ public final class NodeSettings {
             "path",
             "",
             "readable file; empty for none",
-            "A file with more of these keys, as properties; cannot be set in such a file.",
+            "A properties file with more settings. This key cannot be set in that file.",
             Function.identity());
 
     public static final Setting<String> LOG_LEVEL = GROUP.add(
@@ -48,7 +48,7 @@ public final class NodeSettings {
             "name",
             "info",
             "error, warning, info, debug",
-            "The least important messages of mq that are shown.",
+            "The minimum level of mq's log messages.",
             NodeSettings::logLevel);
 
     public static final Setting<Duration> SHUTDOWN_GRACE = GROUP.duration(
@@ -63,8 +63,7 @@ public final class NodeSettings {
             "1h",
             Duration.ZERO,
             Duration.ofDays(365),
-            "How long all nodes must have run a new version before it writes what the version before cannot read. Until"
-                    + " then each node can go back; 'mq cluster upgrade' ends the wait.");
+            "How long all nodes must run a new version before it writes formats that the previous version cannot read. Until then, any node can be rolled back; 'mq cluster upgrade' ends the wait.");
 
     private NodeSettings() {}
 
@@ -74,12 +73,12 @@ public final class NodeSettings {
     }
 
     private static String nodeId(String text) {
-        Parsers.require(text.isEmpty() || text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"), "is no such name");
+        Parsers.require(text.isEmpty() || text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"), "is not a valid name");
         return text;
     }
 
     private static String logLevel(String text) {
-        Parsers.require(List.of("error", "warning", "info", "debug").contains(text), "is not one of these");
+        Parsers.require(List.of("error", "warning", "info", "debug").contains(text), "is not an allowed value");
         return text;
     }
 }

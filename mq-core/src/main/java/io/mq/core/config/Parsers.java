@@ -34,7 +34,7 @@ final class Parsers {
     static Function<String, Integer> oneOf(Integer... values) {
         return text -> {
             Integer value = integer(0, Integer.MAX_VALUE).apply(text);
-            require(List.of(values).contains(value), "is none of these");
+            require(List.of(values).contains(value), "is not an allowed value");
             return value;
         };
     }
@@ -50,9 +50,9 @@ final class Parsers {
     }
 
     private static long parseBytes(String text) {
-        Matcher quantity = quantity(text, "is no size such as 4096, 64KiB, 8MiB or 1GiB");
+        Matcher quantity = quantity(text, "is not a size such as 4096, 64KiB, 8MiB or 1GiB");
         Long unit = BYTES.get(quantity.group(2).toLowerCase(Locale.ROOT));
-        require(unit != null, "has an unknown unit; use B, KiB, MiB, GiB or TiB, of 1024 each");
+        require(unit != null, "has an unknown unit; use B, KiB, MiB, GiB or TiB (powers of 1024)");
         try {
             return Math.multiplyExact(Long.parseLong(quantity.group(1)), unit);
         } catch (ArithmeticException e) {
@@ -86,7 +86,7 @@ final class Parsers {
             return Path.of(text);
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException(
-                    "has characters that no file name has in this locale; start mq with LC_ALL=C.UTF-8", e);
+                    "contains characters that are invalid for file names in this locale; start mq with LC_ALL=C.UTF-8", e);
         }
     }
 

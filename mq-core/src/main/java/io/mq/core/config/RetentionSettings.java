@@ -16,7 +16,7 @@ public final class RetentionSettings {
             "duration or 'forever'",
             Parsers.FOREVER,
             "at least 1s",
-            "How long messages are kept, where the topic does not say.",
+            "How long messages are retained, unless the topic overrides it.",
             Parsers.durationOrForever(Duration.ofSeconds(1), TopicConfig.FOREVER));
 
     public static final Setting<Long> RETENTION_BYTES = GROUP.add(
@@ -24,7 +24,7 @@ public final class RetentionSettings {
             "bytes or 'unlimited'",
             Parsers.UNLIMITED,
             "at least 1",
-            "How much each partition keeps, where the topic does not say.",
+            "How many bytes each partition retains, unless the topic overrides it.",
             Parsers.bytesOrUnlimited(1));
 
     public static final Setting<Duration> INTERVAL = GROUP.duration(
@@ -32,14 +32,14 @@ public final class RetentionSettings {
             "30s",
             Duration.ofMillis(100),
             SettingGroup.DAY,
-            "How often it is looked for messages that need not be kept.");
+            "The interval between retention checks.");
 
     public static final Setting<Duration> PRODUCER_EXPIRATION = GROUP.duration(
             "mq.producers.expiration",
             "7d",
             Duration.ofSeconds(1),
             Duration.ofDays(3650),
-            "A producer with an id that has published nothing for so long is forgotten.");
+            "How long an idempotent producer may be idle before its state expires.");
 
     private RetentionSettings() {}
 }

@@ -50,7 +50,7 @@ final class SettingGroup {
                 key,
                 "host:port",
                 defaultText,
-                "port 0 to 65535; 0 takes any free one",
+                "port 0 to 65535; 0 selects a free port",
                 meaning,
                 SocketAddresses::parse);
     }

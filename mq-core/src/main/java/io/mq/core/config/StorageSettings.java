@@ -27,31 +27,31 @@ public final class StorageSettings {
             "512MiB",
             0,
             1024 * SettingGroup.GIB,
-            "With less free disk than this, publishing is refused (DISK_FULL) until there is more; consuming goes on.");
+            "Minimum free disk space. Below it, publishing is rejected (DISK_FULL), while consuming continues.");
 
     public static final Setting<Integer> OPEN_FILES_MAX = GROUP.integer(
-            "mq.storage.open-files-max", "4000", 16, 1_000_000, "Segment and index files kept open at the most.");
+            "mq.storage.open-files-max", "4000", 16, 1_000_000, "Maximum number of open segment and index files.");
 
     public static final Setting<Long> SCRUB_BYTES_PER_SECOND = GROUP.bytes(
             "mq.storage.scrub-bytes-per-second",
             "4MiB",
             0,
             SettingGroup.GIB,
-            "How fast stored messages are re-read and checked in the background; 0 switches it off.");
+            "The rate of the scrub, which re-reads and verifies stored messages in the background. 0 disables it.");
 
     public static final Setting<Duration> SCRUB_INTERVAL = GROUP.duration(
             "mq.storage.scrub-interval",
             "1h",
             Duration.ofSeconds(1),
             Duration.ofDays(365),
-            "From the beginning of one such check of everything to that of the next, at the least.");
+            "Minimum time between the starts of two full scrubs.");
 
     public static final Setting<Duration> CHECKPOINT_INTERVAL = GROUP.duration(
             "mq.checkpoint.interval",
             "10s",
             Duration.ofMillis(100),
             Duration.ofHours(1),
-            "Longest time between two checkpoints while something changes.");
+            "Maximum time between two checkpoints while the state is changing.");
 
     public static final Setting<Long> CHECKPOINT_JOURNAL_BYTES = GROUP.bytes(
             "mq.checkpoint.journal-bytes",

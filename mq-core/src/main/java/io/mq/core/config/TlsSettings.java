@@ -11,30 +11,29 @@ public final class TlsSettings {
     public static final Setting<Optional<Path>> CERTIFICATE = GROUP.file(
             "mq.tls.certificate",
             "readable PEM or PKCS12 file; empty for no TLS",
-            "The certificate that gRPC and REST show to clients, with those that vouch for it. The private key may be in"
-                    + " the same file. A new certificate in it is used within seconds.");
+            "The certificate chain that gRPC and REST present to clients. The private key may be in the same file. A renewed certificate is loaded within seconds.");
 
     public static final Setting<Optional<Path>> KEY = GROUP.file(
             "mq.tls.key",
-            "readable PEM file; empty where mq.tls.certificate has the key",
+            "readable PEM file; empty if mq.tls.certificate contains the key",
             "The private key of the certificate.");
 
     public static final Setting<Optional<Path>> PASSWORD_FILE = GROUP.file(
             "mq.tls.password-file",
-            "readable file with the password and nothing else; empty for plain PEM files",
-            "Where the password of a PKCS12 file or an encrypted key is read.");
+            "readable file containing only the password; empty for unencrypted PEM files",
+            "The file with the password of a PKCS12 file or an encrypted key.");
 
     public static final Setting<Optional<Path>> CLIENT_AUTHORITY = GROUP.file(
             "mq.tls.client-authority",
             "readable PEM or PKCS12 file; empty for none",
-            "The certificates of the authorities whose clients may show one. Nodes need an authority of their own.");
+            "The certificates of the CAs that are trusted to issue client certificates. Nodes need a separate CA.");
 
     public static final Setting<Boolean> ACCEPT_PLAIN = GROUP.add(
             "mq.tls.accept-plain",
             "boolean",
             "false",
             "true or false",
-            "Whether clients without TLS are served too, at the same addresses: for the time in which clients are changed.",
+            "Whether plaintext clients are also accepted at the same addresses. Use it while migrating clients to TLS.",
             Parsers::trueOrFalse);
 
     private TlsSettings() {}

@@ -21,7 +21,7 @@ public enum TlsStage {
     }
 
     static TlsStage parse(String text) {
-        Parsers.require(List.of("accept", "dial", "require").contains(text), "is not one of these");
+        Parsers.require(List.of("accept", "dial", "require").contains(text), "is not an allowed value");
         return valueOf(text.toUpperCase(Locale.ROOT));
     }
 }

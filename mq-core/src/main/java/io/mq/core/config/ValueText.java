@@ -45,13 +45,13 @@ final class ValueText {
                     .or(() -> Optional.ofNullable(expression.group(2)))
                     .map(found -> resolve(found, source, depth + 1))
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "names %s, which is no setting, system property or environment variable"
+                            "refers to %s, which is not a setting, system property or environment variable"
                                     .formatted(expression.group())));
             resolved = resolved.substring(0, expression.start()) + value + resolved.substring(expression.end());
             expression.reset(resolved);
         }
         Matcher unreplaced = UNREPLACED.matcher(resolved);
-        Parsers.require(!unreplaced.find(), "has an expression in it that nobody has replaced; write it as ${NAME}");
+        Parsers.require(!unreplaced.find(), "contains an unexpanded expression; write it as ${NAME}");
         return resolved;
     }
 

@@ -73,7 +73,7 @@ public final class BatchCache {
     /** @param storedBase the base offset of the stored batch that the piece was split from */
     private record Piece(Place first, long storedBase, RecordBatch batch) {
         long heapBytes() {
-            return PIECE_HEAP_BYTES + batch.sizeInBytes();
+            return (long) PIECE_HEAP_BYTES + batch.sizeInBytes();
         }
     }
 

@@ -59,7 +59,7 @@ public final class BatchRecords {
             Topic topic, PartitionId partition, long first, long last, InvalidBatchException reason) {
         LOG.log(
                 Level.WARNING,
-                "Offsets {0} to {1} of topic ''{2}'', partition {3}, are passed over: what their producer sent cannot be read: {4}",
+                "Skipping offsets {0} to {1} of topic ''{2}'', partition {3}, because the producer sent an unreadable batch: {4}",
                 first,
                 last,
                 topic.name(),

@@ -192,7 +192,7 @@ final class ConsumerGroup {
         members.remove(member);
         claims.withdraw(member);
         owners.entrySet().removeIf(entry -> {
-            boolean isFreed = entry.getValue() == member;
+            boolean isFreed = member.equals(entry.getValue());
             if (isFreed) {
                 revoking.remove(entry.getKey());
                 granting.remove(entry.getKey());
@@ -208,7 +208,7 @@ final class ConsumerGroup {
 
     /** Completes a revocation after the member has stopped reading the partition. */
     void release(GroupMember member, int partition) {
-        if (owners.get(partition) == member && revoking.remove(partition)) {
+        if (member.equals(owners.get(partition)) && revoking.remove(partition)) {
             owners.remove(partition);
             if (claims.areAwaited() || claims.has(partition)) {
                 rebalance();
@@ -265,7 +265,7 @@ final class ConsumerGroup {
                 if (begun.contains(partition)) {
                     grant(member, partition);
                 }
-            } else if (owner != member) {
+            } else if (!owner.equals(member)) {
                 revoke(owner, partition);
             }
         });

@@ -89,7 +89,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         requireRoomForMember(joined.members().size() - earlier.size());
         if (!earlier.isEmpty() && rejoin.filter(Duty.Rejoin::yields).isPresent()) {
             throw BrokerException.notLeading(
-                    "consumer '%s' is in the group by another way; subscribe again".formatted(member.id()));
+                    "consumer '%s' has already joined the group through another stream; subscribe again".formatted(member.id()));
         }
         earlier.forEach(ConsumerGroups::fence);
         if (rejoin.isPresent()) {
@@ -104,7 +104,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         earlier.subscription()
                 .endLater(BrokerException.of(
                         Reason.MEMBER_FENCED,
-                        "consumer '%s' has subscribed again in this group, from elsewhere; give each consumer its own consumer_id"
+                        "consumer '%s' was replaced by a newer subscription with the same id in this group; give each consumer its own consumer_id"
                                 .formatted(earlier.id()),
                         Map.of("consumer_id", earlier.id())));
     }
@@ -137,7 +137,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     private static BrokerException limitReached(String what, int max, String key) {
         return BrokerException.of(
                         Reason.LIMIT_REACHED,
-                        "there are %d %s already; end some or raise %s".formatted(max, what, key),
+                        "there are already %d %s; close some or raise %s".formatted(max, what, key),
                         Map.of("limit", key, "max", Integer.toString(max)))
                 .retryAfter(Subscriptions.ROOM_RETRY);
     }
@@ -164,7 +164,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         if (failure == null) {
             group.granted(grant, generation);
         } else {
-            group.endUngranted(grant, refusal("who reads partition " + grant.partition(), failure));
+            group.endUngranted(grant, refusal("the assignment of partition " + grant.partition(), failure));
         }
     }
 
@@ -183,7 +183,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     }
 
     private synchronized void endUnbegun(ConsumerGroup group, Throwable failure) {
-        group.endUnbegun(refusal("where the group begins", failure));
+        group.endUnbegun(refusal("the group's start offsets", failure));
     }
 
     private static BrokerException refusal(String unstored, Throwable failure) {

@@ -22,7 +22,7 @@ public record DeliveryConfig(Duration stallTimeout, int subscriptionsMax, int gr
         if (open >= subscriptionsMax) {
             throw BrokerException.of(
                             Reason.LIMIT_REACHED,
-                            "there are %d subscriptions already; end some or raise mq.limits.subscriptions-max"
+                            "there are already %d subscriptions; close some or raise mq.limits.subscriptions-max"
                                     .formatted(open),
                             Map.of("limit", "mq.limits.subscriptions-max", "max", Integer.toString(subscriptionsMax)))
                     .retryAfter(Subscriptions.ROOM_RETRY);

@@ -70,7 +70,7 @@ public record DeliveryContext(
         try {
             executor.execute(read);
         } catch (RejectedExecutionException e) {
-            throw BrokerException.shuttingDown("ask elsewhere or wait for its restart");
+            throw BrokerException.shuttingDown("retry on another node or after the restart");
         }
     }
 

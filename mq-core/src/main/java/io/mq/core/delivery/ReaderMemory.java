@@ -59,7 +59,7 @@ final class ReaderMemory {
     }
 
     private static BrokerException refusal(MemoryAccount account) {
-        return account.refusal(Reason.LIMIT_REACHED, "end some subscriptions, read fewer partitions")
+        return account.refusal(Reason.LIMIT_REACHED, "close some subscriptions, read fewer partitions")
                 .retryAfter(Subscriptions.ROOM_RETRY);
     }
 }

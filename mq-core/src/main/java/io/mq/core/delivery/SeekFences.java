@@ -67,7 +67,7 @@ final class SeekFences {
         if (offset > reached && offset <= fence.end) {
             throw BrokerException.of(
                     Reason.COMMIT_FENCED,
-                    "offset %d was delivered before a seek moved consumer group '%s'; it has been sent offsets up to %d since, go on with those"
+                    "offset %d was delivered before a seek moved consumer group '%s'; continue with the offsets delivered since the seek, up to %d"
                             .formatted(offset, group, reached - 1),
                     Map.of("consumer_group", group, "position", Long.toString(reached)));
         }

@@ -59,7 +59,7 @@ public final class SliceOpener {
                 throw log.damaged(
                         slice,
                         bytesBefore,
-                        "the encrypted batch of offset %d was changed, or belongs elsewhere: %s"
+                        "the encrypted batch at offset %d was modified or misplaced: %s"
                                 .formatted(batch.baseOffset(), e.getMessage()));
             }
             bytesBefore += batch.sizeInBytes();

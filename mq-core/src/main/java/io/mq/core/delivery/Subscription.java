@@ -254,7 +254,7 @@ public final class Subscription {
     private void scheduleInPool(Runnable task) {
         if (!isTaken(context.executor(), task)) {
             // The broker is shutting down, and the protocol layer notifies the subscribers.
-            LOG.log(Level.DEBUG, "A subscription was to run after the end");
+            LOG.log(Level.DEBUG, "A subscription was scheduled after shutdown");
         }
     }
 
@@ -319,11 +319,11 @@ public final class Subscription {
     }
 
     private void endBrokenly(Throwable e) {
-        LOG.log(Level.ERROR, "Delivery to a subscriber failed in a way that nobody expected", e);
+        LOG.log(Level.ERROR, "Delivery to a subscriber failed unexpectedly", e);
         try {
             end(BrokerException.caused(Reason.INTERNAL, "delivery failed: " + e, e));
         } catch (RuntimeException | Error again) {
-            LOG.log(Level.DEBUG, "Its subscriber cannot be told either", again);
+            LOG.log(Level.DEBUG, "Could not report the failure to the subscriber", again);
         }
     }
 

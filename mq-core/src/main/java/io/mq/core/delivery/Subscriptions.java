@@ -326,7 +326,7 @@ public final class Subscriptions {
     private BrokerException stalled(String consumerId) {
         return BrokerException.of(
                 Reason.SUBSCRIBER_STALLED,
-                "consumer '%s' has taken no message for %s while some were waiting; subscribe again when it can, or raise mq.delivery.stall-timeout"
+                "consumer '%s' has accepted no message for %s while messages were waiting; subscribe again when it is ready, or raise mq.delivery.stall-timeout"
                         .formatted(consumerId, config.stallTimeout()),
                 Map.of("consumer_id", consumerId));
     }

@@ -30,7 +30,7 @@ final class LikePattern {
     LikePattern(String pattern, int escape) {
         int[] characters = pattern.codePoints().toArray();
         if (characters.length > LENGTH_MAX) {
-            throw new IllegalArgumentException("a pattern has at most " + LENGTH_MAX + " characters; shorten it");
+            throw new IllegalArgumentException("a pattern may have at most " + LENGTH_MAX + " characters; shorten it");
         }
         int words = characters.length / Long.SIZE + 1;
         any = new long[words];
@@ -50,7 +50,7 @@ final class LikePattern {
             }
         }
         if (escaped) {
-            throw new IllegalArgumentException("the pattern ends with its escape character; double that to match it");
+            throw new IllegalArgumentException("the pattern ends with its escape character; double the character to match it literally");
         }
         last = bit;
     }

@@ -284,7 +284,7 @@ final class Parser {
                 throw tokens.refusal(
                         place,
                         tokens.isAt("NULL")
-                                ? "nothing compares with NULL; write IS NULL or IS NOT NULL"
+                                ? "cannot compare with NULL; write IS NULL or IS NOT NULL"
                                 : "expected a name, a number or text in single quotes");
         };
     }
@@ -320,7 +320,7 @@ final class Parser {
     private Number number(String sign) {
         int place = tokens.place();
         if (tokens.kind() != Kind.NUMBER) {
-            throw tokens.refusal(place, "expected a list of numbers, or one of texts in single quotes");
+            throw tokens.refusal(place, "expected a list of numbers, or a list of strings in single quotes");
         }
         String literal = tokens.take().toLowerCase(Locale.ROOT).replaceAll("(?<=\\p{XDigit})_++(?=\\p{XDigit})", "");
         try {
@@ -333,13 +333,13 @@ final class Parser {
             return Double.valueOf(sign + literal);
         } catch (NumberFormatException e) {
             throw tokens.refusal(
-                    place, "expected a number of 64 bits, such as 57 or 7.5E3; text goes in single quotes");
+                    place, "expected a 64-bit number, such as 57 or 7.5E3; text goes in single quotes");
         }
     }
 
     private Term nested(Supplier<Term> part) {
         if (++depth > DEPTH_MAX) {
-            throw tokens.refusal(tokens.place(), "a filter is nested at most " + DEPTH_MAX + " deep; flatten it");
+            throw tokens.refusal(tokens.place(), "a filter may be nested at most " + DEPTH_MAX + " deep; flatten it");
         }
         Term term = part.get();
         depth--;

@@ -84,7 +84,7 @@ final class Tokens {
         String where = excerpt.length == 0 ? "its end" : new String(excerpt, 0, excerpt.length);
         return BrokerException.of(
                 Reason.INVALID_FIELD,
-                "filter is wrong at character " + position + " (" + where + "): " + why,
+                "filter is invalid at character " + position + " (" + where + "): " + why,
                 Map.of("field", "filter", "position", Integer.toString(position)));
     }
 

@@ -67,6 +67,7 @@ public final class Packer {
         return add(flag ? 1 : 0);
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
     public Packer add(Enum<?> constant) {
         return add(constant.ordinal());
     }

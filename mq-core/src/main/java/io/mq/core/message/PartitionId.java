@@ -11,6 +11,7 @@ public record PartitionId(int topicId, int partition) implements Comparable<Part
     /** A prime that is larger than any partition count. */
     private static final int HASH_FACTOR = 1_000_003;
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored id of a side log.
     public PartitionId side(Lane lane) {
         return new PartitionId(topicId, ~(partition * Lane.MAX + lane.ordinal()));
     }

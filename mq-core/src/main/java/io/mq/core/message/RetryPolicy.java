@@ -27,7 +27,7 @@ public record RetryPolicy(
         backoff = Due.requireDelay("backoff", backoff);
         backoffMax = Due.requireDelay("backoff_max", backoffMax);
         if (backoff.compareTo(backoffMax) > 0) {
-            throw Bounds.invalid("backoff", "must not be longer than backoff_max; give both");
+            throw Bounds.invalid("backoff", "must not be longer than backoff_max; specify both");
         }
     }
 

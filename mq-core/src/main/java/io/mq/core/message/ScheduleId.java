@@ -13,10 +13,11 @@ public final class ScheduleId {
         return place.log().topicId() + "-" + place.log().name() + "-" + place.offset();
     }
 
+    @SuppressWarnings("EnumOrdinal") // A schedule id contains the ordinal of its side log kind.
     public static Place parse(String id) {
         Matcher parts = FORM.matcher(id);
         if (!parts.matches()) {
-            throw Bounds.invalid("schedule_id", "must be as publishing has answered it, such as 7-0.2-15");
+            throw Bounds.invalid("schedule_id", "must be an id returned by a publish, such as 7-0.2-15");
         }
         PartitionId partition = new PartitionId(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
         return new Place(

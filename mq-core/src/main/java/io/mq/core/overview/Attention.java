@@ -62,8 +62,8 @@ public final class Attention {
                         .formatted(counted(pressing, "thing"), pressing == 1 ? "needs" : "need");
             case CRITICAL ->
                 sample.self().isServing()
-                        ? "A part of the cluster takes no messages."
-                        : "This node cannot take messages.";
+                        ? "Part of the cluster cannot accept messages."
+                        : "This node cannot accept messages.";
         };
     }
 
@@ -84,7 +84,7 @@ public final class Attention {
                     Severity.WARNING,
                     Kind.NODE_SILENT,
                     0,
-                    () -> "Node '%s' does not answer; start it, or remove it if it is lost.".formatted(node.nodeId()),
+                    () -> "Node '%s' is not responding; start it, or remove it if it is lost.".formatted(node.nodeId()),
                     Subject.ofNode(node.nodeId())));
             return;
         }
@@ -138,7 +138,7 @@ public final class Attention {
 
     private static String lagText(GroupSample group) {
         String outlook = switch (group.trend()) {
-            case RISING -> ", and losing ground";
+            case RISING -> ", and the lag is growing";
             case FALLING -> ", and catching up";
             case STEADY -> "";
         };
@@ -147,7 +147,7 @@ public final class Attention {
                         group.name(),
                         roughly(Duration.ofMillis(group.lag().ageMillis())),
                         counted(group.lag().messages(), "message"),
-                        group.state() == GroupSample.State.WAITING ? ", and nobody reads" : outlook);
+                        group.state() == GroupSample.State.WAITING ? ", and has no active consumers" : outlook);
     }
 
     private static String roughly(Duration age) {

@@ -91,7 +91,7 @@ public final class Sampler {
             return CompletableFuture.supplyAsync(() -> sampleFor(askedNanos), executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
-                    BrokerException.shuttingDown("ask elsewhere or wait for its restart"));
+                    BrokerException.shuttingDown("retry on another node or after the restart"));
         }
     }
 

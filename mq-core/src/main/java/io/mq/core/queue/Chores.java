@@ -49,7 +49,7 @@ final class Chores {
                 // missing leader.
                 LOG.log(
                         Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
-                        () -> "The %s of %s is put off".formatted(chore.name, chore.subject),
+                        () -> "The %s of %s failed and will be retried".formatted(chore.name, chore.subject),
                         failure);
                 AFTER_REST.execute(() -> running.remove(chore));
             } else if (goesOn) {

@@ -160,7 +160,7 @@ final class Copier {
         }
         LOG.log(
                 Level.WARNING,
-                "Queue group ''{0}'' skips {1} messages of topic ''{2}'', partition {3}, from offset {4} on: their records cannot be read any more",
+                "Queue group ''{0}'' skips {1} messages of topic ''{2}'', partition {3}, starting at offset {4}: their records can no longer be read",
                 queue.group(),
                 skips.size(),
                 topic.name(),

@@ -55,7 +55,7 @@ final class DamageReport {
         return offsets.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "partition %d of topic '%s' is damaged on disk at offset %s; the other messages go on. Skip the damaged ones, or restore the file and free them"
+                        "partition %d of topic '%s' is damaged on disk at offset %s; other messages are still delivered. Skip the damaged messages, or restore the file and free them"
                                 .formatted(
                                         backlog.id().partition().partition(),
                                         topic.name(),
@@ -74,7 +74,7 @@ final class DamageReport {
         return offsets.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "the scheduled message %s of topic '%s' is damaged on disk; the other messages go on. Cancel it, or restore the file"
+                        "the scheduled message %s of topic '%s' is damaged on disk; other messages are still delivered. Cancel the message, or restore the file"
                                 .formatted(
                                         runs(offsets, offset -> ScheduleId.of(new Place(timetable.log(), offset))),
                                         topic.name()));

@@ -342,7 +342,7 @@ final class Dispatcher {
         offer.source.failedAt = OptionalLong.of(nanoTime());
         boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
         chosen.forEach(appetite -> appetite.member()
-                .missed(isInDoubt ? BrokerException.notLeading("the leader has changed; ask again") : reason));
+                .missed(isInDoubt ? BrokerException.notLeading("the leader has changed; retry") : reason));
         if (isInDoubt) {
             Set<Lease> leases = wants.stream().map(Want::lease).collect(Collectors.toSet());
             var unused = context.host()

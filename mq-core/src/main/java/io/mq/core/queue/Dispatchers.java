@@ -61,7 +61,7 @@ public final class Dispatchers {
             end(
                     topic,
                     BrokerException.notLeading(
-                            "topic '%s' is not on this node any more; call again".formatted(topic.name())));
+                            "topic '%s' is no longer on this node; retry".formatted(topic.name())));
         }
     }
 

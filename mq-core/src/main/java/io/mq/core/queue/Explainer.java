@@ -43,7 +43,7 @@ final class Explainer {
         if (place.offset() < 0 || place.offset() >= log.end()) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    "no message has offset %d: the next one of the partition gets %d. A scheduled message has none before it is due"
+                    "no message has offset %d: the partition's next offset is %d. A scheduled message has no offset until it is due"
                             .formatted(place.offset(), log.end()),
                     Map.of("start", Long.toString(log.start()), "end", Long.toString(log.end())));
         }
@@ -53,7 +53,7 @@ final class Explainer {
                     place,
                     () -> Explanation.of(
                             DeliveryState.READY,
-                            "The message is stored, and the group has not begun to read this partition."));
+                            "The message is stored, but the group has not started reading this partition."));
         }
         if (!context.state().settings(group).isQueue()) {
             return inLog(place, committed.get(), readers);
@@ -69,7 +69,7 @@ final class Explainer {
                 .orElseGet(
                         () -> unlessFiltered(
                                 place,
-                                "The group is done with the message. Whether it was acknowledged, skipped or expired is not kept that far back."));
+                                "The group is done with the message. The history no longer records whether it was acknowledged, skipped or expired."));
     }
 
     /** Explains a message that the queue has not read from the log yet. */
@@ -86,7 +86,7 @@ final class Explainer {
             return committed.isCommitted()
                     ? unlessFiltered(
                             place,
-                            "The group is past the message: a commit or a seek took it to offset %d at %s."
+                            "The group is past the message: a commit or a seek moved the group to offset %d at %s."
                                     .formatted(committed.offset(), committed.committedAt()))
                     : ended(DeliveryState.SKIPPED);
         }
@@ -114,7 +114,7 @@ final class Explainer {
                         Optional.of(owner))
                 : Explanation.of(
                         DeliveryState.READY,
-                        "The message is ready. '%s' reads its partition and is at offset %d; if that does not move, it takes nothing or gives no credit."
+                        "The message is ready. '%s' reads its partition and is at offset %d; if that offset does not advance, the consumer is not reading or grants no credit."
                                 .formatted(owner, position));
     }
 
@@ -129,7 +129,7 @@ final class Explainer {
         Optional<Stored> stored = context.records().find(place);
         if (stored.isEmpty()) {
             return Explanation.of(
-                    DeliveryState.FILTERED, "Nobody can read what the message's producer sent, so it is passed over.");
+                    DeliveryState.FILTERED, "The message is skipped because its producer sent an unreadable batch.");
         }
         if (isFiltered(stored.get())) {
             return ended(DeliveryState.FILTERED);
@@ -155,16 +155,16 @@ final class Explainer {
                 switch (end) {
                     case DONE -> "The message was delivered and acknowledged.";
                     case FILTERED ->
-                        "The message does not pass the group's filter, or did not when the group came to it. The filter is: "
+                        "The message does not match the group's filter, or did not when the group reached it. The filter is: "
                                 + context.state().filter(group).text();
                     case EXPIRED ->
                         "The message has expired: its time to live ended before the group was done with it.";
-                    case SKIPPED -> "The message was skipped: by a seek, by hand, or because the group began after it.";
+                    case SKIPPED -> "The message was skipped: by a seek, manually, or because the group started at a later offset.";
                     case REMOVED ->
-                        "Retention took the message before the group had it. A longer retention prevents that, or for queue groups the topic's keep_unsettled.";
-                    case DEAD -> "The message is dead, and its dead letter is not kept any more.";
+                        "Retention deleted the message before the group consumed it. To prevent this, increase the retention or, for queue groups, set the topic's keep_unsettled.";
+                    case DEAD -> "The message is dead, and its dead letter is no longer retained.";
                     case READY, LEASED, DELAYED, BLOCKED, PARKED ->
-                        throw new IllegalArgumentException(end + " is no end");
+                        throw new IllegalArgumentException(end + " is not a final state");
                 });
     }
 
@@ -178,7 +178,7 @@ final class Explainer {
                 DamageReport.isParkedAsDamaged(item)
                         ? "The message is damaged on disk, and has been parked since %s. Skip it, or restore the file and free it."
                                 .formatted(time.get())
-                        : text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer said: " + reason),
+                        : text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer reported: " + reason),
                 item.attempts(),
                 item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),
@@ -209,17 +209,17 @@ final class Explainer {
                         .formatted(item.lease().orElseThrow().consumerId(), time, attempt);
             case DELAYED -> "The message is delayed until %s, for %s.".formatted(time, attempt);
             case BLOCKED ->
-                "The message waits behind offset %d of the same key, which is %s."
+                "The message is blocked by offset %d, which has the same key and is %s."
                         .formatted(
                                 item.behind().getAsLong(),
                                 backlog.find(item.behind().getAsLong())
                                         .map(blocker -> blocker.status().shown())
                                         .orElse(DeliveryState.DONE));
             case PARKED ->
-                "The message has been parked since %s: %s. Later ones of its key wait until it is freed, redriven or skipped."
+                "The message has been parked since %s: %s. Later messages with its key are blocked until it is freed, redriven or skipped."
                         .formatted(time, failure(item));
             case UNBURIED, BURIED ->
-                "The message has been dead since %s: %s. It %s '%s%s', and a redrive hands it to the group again."
+                "The message has been dead since %s: %s. It %s '%s%s', and a redrive delivers it to the group again."
                         .formatted(
                                 time,
                                 failure(item),
@@ -234,10 +234,10 @@ final class Explainer {
                 .cause()
                 .map(cause -> switch (cause) {
                     case REJECTED -> "its consumer rejected it";
-                    case ATTEMPTS_EXHAUSTED -> "attempt %d, its last, has failed".formatted(item.attempts());
-                    case LEASE_EXPIRED -> "the lease of attempt %d, its last, has expired".formatted(item.attempts());
+                    case ATTEMPTS_EXHAUSTED -> "its last attempt (%d) failed".formatted(item.attempts());
+                    case LEASE_EXPIRED -> "the lease of its last attempt (%d) expired".formatted(item.attempts());
                 })
-                .orElse("its consumer asked for that");
+                .orElse("its consumer requested it");
     }
 
     private String whyNotYet(Backlog backlog) {
@@ -249,11 +249,11 @@ final class Explainer {
                 .map(pause -> "But " + pause + ".")
                 .orElseGet(() -> {
                     if (streams.isEmpty()) {
-                        return "No worker is connected; a receive gets it after those before it.";
+                        return "No worker is connected; a receive call will return it after the earlier messages.";
                     }
                     return streams.stream().anyMatch(Membership::hasRoom)
-                            ? "It is delivered after those before it."
-                            : "The connected workers have no credit left, or hold as many as they may.";
+                            ? "It will be delivered after the earlier messages."
+                            : "The connected workers have no credit left, or have reached their prefetch limit.";
                 });
     }
 }

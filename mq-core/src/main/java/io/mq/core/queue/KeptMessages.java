@@ -64,7 +64,7 @@ public final class KeptMessages {
                         throw e;
                     }
                     // Return the messages read so far. The request for the next page will report the error.
-                    break;
+                    return new Page(topic, partition, start, log.end(), messages);
                 }
                 message.ifPresent(messages::add);
                 bytes +=

@@ -28,7 +28,7 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
         public Request {
             if (state == DeliveryState.READY || statusesOf(state).isEmpty()) {
                 throw Bounds.invalid(
-                        "state", "must be leased, delayed, blocked, parked or dead; the topic itself shows the others");
+                        "state", "must be leased, delayed, blocked, parked or dead; read the topic to see other messages");
             }
             if (search.length() > 256) {
                 throw Bounds.invalid("search", "must have at most 256 characters");
@@ -49,7 +49,7 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
         MessagePlace from() {
             Matcher parts = TOKEN.matcher(token.isEmpty() ? "0-0" : token);
             if (!parts.matches()) {
-                throw Bounds.invalid("page_token", "must be as the page before has given it");
+                throw Bounds.invalid("page_token", "must be the token returned with the previous page");
             }
             return new MessagePlace(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)));
         }

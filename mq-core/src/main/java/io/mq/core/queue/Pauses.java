@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Builds the human-readable texts that say why a queue has paused a partition and how to resume it. */
 final class Pauses {
     private static final String MEMORY =
-            "the queues of this node have as many unsettled and dead messages as mq.queues.state-bytes-max allows";
+            "the unsettled and dead messages of this node's queues have reached mq.queues.state-bytes-max";
 
     /**
      * The maximum number of pause descriptions per group and topic. A memory shortage pauses every partition of every
@@ -46,7 +46,7 @@ final class Pauses {
         long unread = context.intake().unread(backlog.id(), outlook.next());
         if (outlook.ready() + unread > 0 && !context.memory().mayLease(outlook)) {
             return Optional.of(
-                    MEMORY + "; it goes on when its %d leased messages are settled".formatted(outlook.leased()));
+                    MEMORY + "; the partition resumes when its %d leased messages are settled".formatted(outlook.leased()));
         }
         if (outlook.ready() > 0 || unread == 0) {
             return Optional.empty();
@@ -55,15 +55,15 @@ final class Pauses {
             return Optional.of(blocked(backlog, outlook, unread));
         }
         return context.memory().isShort() && context.intake().room(backlog.id(), outlook) == 0
-                ? Optional.of(MEMORY + "; settle, redrive or skip some messages, or raise it")
+                ? Optional.of(MEMORY + "; settle, redrive or skip some messages, or raise the limit")
                 : Optional.empty();
     }
 
     private static String blocked(Backlog backlog, Outlook outlook, long unread) {
         String advice = backlog.count(Status.PARKED) + backlog.count(Status.DELAYED) == 0
-                ? "settle the leased messages that they wait for, or spread the messages over more keys"
-                : "free, redrive or skip the parked and delayed ones";
-        return "%d messages wait behind others of their keys, and at %d it reads no further, so the next %d wait whatever their keys; %s"
+                ? "settle the leased messages that block them, or spread the messages over more keys"
+                : "free, redrive or skip the parked and delayed messages";
+        return "%d messages are blocked by earlier messages with the same key, and reading stops at %d, so the next %d wait regardless of their keys; %s"
                 .formatted(outlook.blocked(), Intake.BLOCKED_MAX, unread, advice);
     }
 
@@ -71,7 +71,7 @@ final class Pauses {
         return paused(
                 topic,
                 queue,
-                "the brake is on, since most of its recent keys have failed for good. One message is tried every 10 s; mend the consumer, or release the brake by starting or resuming a redrive");
+                "the circuit breaker is open because most recent keys have failed permanently. One message is tried every 10 s; fix the consumer, or reset the circuit breaker by starting or resuming a redrive");
     }
 
     private static String paused(Topic topic, QueueId queue, String why) {

@@ -84,7 +84,7 @@ public final class QueueKeeper {
                         .filter(topic -> partition.partition() < topic.partitions()
                                 && context.host().leads(topic, partition.partition()))
                         .ifPresent(topic -> chores.start(
-                                "schedule", partition, () -> new DueMessages(context, topic, partition).publish())));
+                                "scheduled publishing", partition, () -> new DueMessages(context, topic, partition).publish())));
     }
 
     private boolean wantsFirstRead(String group, PartitionId partition) {
@@ -116,10 +116,10 @@ public final class QueueKeeper {
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         Outlook outlook = backlog.outlook(context.now(), retries);
         if (outlook.isDue() || readAhead(queue, outlook) > 0) {
-            chores.start("upkeep", queue, () -> advance(topic, backlog, retries));
+            chores.start("maintenance", queue, () -> advance(topic, backlog, retries));
         }
         if (backlog.count(Status.UNBURIED) > 0) {
-            chores.start("burial", queue, () -> copier.bury(topic, backlog));
+            chores.start("dead-lettering", queue, () -> copier.bury(topic, backlog));
         }
         if (outlook.isBraked() && brakedNow.add(queue) && !braked.contains(queue)) {
             LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.brake(topic, queue));

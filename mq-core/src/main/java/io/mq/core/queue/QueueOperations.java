@@ -147,7 +147,7 @@ public final class QueueOperations {
             Topic topic, String group, MessagePlace message, UnaryOperator<Record> change) {
         Supplier<BrokerException> notFound = () -> BrokerException.of(
                 Reason.MESSAGE_NOT_FOUND,
-                "offset %d of partition %d is neither parked nor among the dead letters of group '%s'; explain says what it is"
+                "offset %d of partition %d is neither parked nor among the dead letters of group '%s'; use explain to see its state"
                         .formatted(message.offset(), message.partition(), group));
         Backlog backlog = context.state()
                 .backlog(

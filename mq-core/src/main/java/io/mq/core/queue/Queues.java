@@ -207,14 +207,14 @@ public final class Queues {
     private List<String> memoryProblems() {
         return context.memory().isShort()
                 ? List.of(
-                        "queue groups have as many unsettled and dead messages as mq.queues.state-bytes-max allows; settle, redrive or skip some, or raise it")
+                        "the unsettled and dead messages of queue groups have reached mq.queues.state-bytes-max; settle, redrive or skip some messages, or raise the limit")
                 : List.of();
     }
 
     public static BrokerException logGroup(String group) {
         return BrokerException.of(
                 Reason.WRONG_ACK_MODE,
-                "consumer group '%s' reads its topics as logs; use another group, or set its ack_mode to QUEUE while it has no members"
+                "consumer group '%s' is a log group; use another group, or set its ack_mode to QUEUE while it has no members"
                         .formatted(group),
                 Map.of("consumer_group", group));
     }

@@ -20,7 +20,7 @@ public record RedriveRequest(Action action, List<MessagePlace> messages, int per
 
     public RedriveRequest {
         if (action != Action.START && (!messages.isEmpty() || perSecond != 0)) {
-            throw Bounds.invalid("action", "must be start where messages or per_second are given");
+            throw Bounds.invalid("action", "must be start if messages or per_second is set");
         }
         Bounds.require("messages", messages.size(), 0, QueueContext.MESSAGES_MAX);
         perSecond = perSecond == 0 ? 1000 : Bounds.require("per_second", perSecond, 1, 100_000);

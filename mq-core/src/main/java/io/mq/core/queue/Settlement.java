@@ -55,7 +55,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
                     case NACK -> Due.requireDelay("delay", given);
                     case RENEW -> GroupSettings.requireLease("delay", given);
                     case ACK, RELEASE, REJECT, PARK ->
-                        throw Bounds.invalid("delay", "belongs to nack and renew; leave it out");
+                        throw Bounds.invalid("delay", "applies only to nack and renew; omit it");
                 });
         return new Verdict(
                 parsed.offset(),

@@ -133,6 +133,6 @@ final class Settler {
     static BrokerException leaseLost() {
         return BrokerException.of(
                 Reason.LEASE_LOST,
-                "the message was settled before, or its lease has ended; leave it to whoever has it now, and renew leases in time");
+                "the message is already settled, or its lease has ended and another worker may hold it; stop processing it, and renew leases before they expire");
     }
 }

@@ -129,7 +129,7 @@ public final class StateMemory {
         if (scheduledBytes >= percent(SCHEDULED_PERCENT)) {
             throw account.refusal(
                     Reason.LIMIT_REACHED,
-                    "scheduled messages may take half of it; wait until some are due, cancel some");
+                    "scheduled messages may use half of the share; wait until some are due, cancel some");
         }
         requireBelow(FULL_PERCENT);
     }

@@ -197,7 +197,7 @@ final class StoredRecords {
     }
 
     private static BrokerException notHere() {
-        return BrokerException.notLeading("this node does not have the message at the moment; ask again");
+        return BrokerException.notLeading("the message is currently unavailable on this node; retry");
     }
 
     /** Caches the leading batches of a slice and returns the first. */
@@ -210,7 +210,7 @@ final class StoredRecords {
                 break;
             }
             // The first batch is charged for the read buffer that all the batches share.
-            long heapBytes = batch.uncompressedSize()
+            long heapBytes = (long) batch.uncompressedSize()
                     + batch.uncompressedSize() / 16
                     + BATCH_HEAP_BYTES
                     + (batches.isEmpty() ? Math.min(READ_BYTES, slice.sizeInBytes()) : 0);

@@ -58,7 +58,7 @@ public final class Triage {
                     if (expected != messages.size()) {
                         throw Bounds.invalid(
                                 "expected",
-                                "is %d, but %d match now; nothing was discarded, look at them again"
+                                "is %d, but %d match now; nothing was discarded, review the messages again"
                                         .formatted(expected, messages.size()));
                     }
                     return request.isDryRun()

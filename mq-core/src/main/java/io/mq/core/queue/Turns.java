@@ -45,7 +45,7 @@ final class Turns implements Executor {
         try {
             pool.execute(this::turn);
         } catch (RejectedExecutionException e) {
-            LOG.log(Level.DEBUG, "A queue was to run after the end");
+            LOG.log(Level.DEBUG, "A queue task was scheduled after shutdown");
         }
     }
 

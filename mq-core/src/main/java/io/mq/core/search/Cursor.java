@@ -26,7 +26,7 @@ record Cursor(int topicId, Direction direction, List<Range> ranges) {
                         && cursor.ranges.size() <= topic.partitions())
                 .filter(cursor -> cursor.ranges.stream().allMatch(range -> range.from() >= 0))
                 .orElseThrow(() -> Bounds.invalid(
-                        "cursor", "must come from an answer for this topic and order; leave it out to begin anew"));
+                        "cursor", "must come from a response for the same topic and order; omit it to start over"));
     }
 
     private static Optional<Cursor> decode(String text) {

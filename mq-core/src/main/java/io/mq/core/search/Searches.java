@@ -119,7 +119,7 @@ public final class Searches {
         requireServing();
         CompletableFuture<Void> upToDate = caughtUp.get();
         if (!room.tryAcquire()) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "too many searches or tails run at this node; ask again")
+            throw BrokerException.of(Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
                     .retryAfter(Duration.ofSeconds(1));
         }
         return upToDate.thenComposeAsync(done -> work.apply(topicOf(query)), executor)
@@ -128,7 +128,7 @@ public final class Searches {
 
     private void requireServing() {
         if (isDraining) {
-            throw BrokerException.shuttingDown("go on with the cursor elsewhere, or after its restart");
+            throw BrokerException.shuttingDown("continue with the cursor on another node or after the restart");
         }
     }
 

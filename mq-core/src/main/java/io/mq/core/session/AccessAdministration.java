@@ -1,7 +1,6 @@
 package io.mq.core.session;
 
-import io.mq.core.access.AccessEntry.Key;
-import io.mq.core.access.AccessEntry.Type;
+import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
@@ -131,7 +130,7 @@ public final class AccessAdministration {
         if (policy().user(valid).isPresent()) {
             // Fail before the expensive password hash. The journal command repeats this check.
             throw BrokerException.of(
-                    Reason.USER_EXISTS, "user '%s' exists already".formatted(valid), Map.of("name", valid));
+                    Reason.USER_EXISTS, "user '%s' already exists".formatted(valid), Map.of("name", valid));
         }
         return hash(valid, password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
     }
@@ -175,7 +174,7 @@ public final class AccessAdministration {
             // In Basic authentication, the user name ends at the first colon.
             throw BrokerException.of(
                     Reason.INVALID_NAME,
-                    "a user with a password cannot have ':' in the name; leave out the password, or choose another name",
+                    "a user with a password cannot have ':' in the name; omit the password, or choose another name",
                     Map.of("field", "name"));
         }
         return password.isEmpty()
@@ -193,10 +192,10 @@ public final class AccessAdministration {
     /** Deletes a user, together with the user's tokens and rules. */
     public CompletableFuture<Void> deleteUser(String name) {
         requireAdministrator();
-        return delete(new Key(Type.USER, name), () -> userNotFound(name));
+        return delete(new AccessEntry.Key(AccessEntry.Type.USER, name), () -> userNotFound(name));
     }
 
-    private CompletableFuture<Void> delete(Key key, Supplier<BrokerException> notFound) {
+    private CompletableFuture<Void> delete(AccessEntry.Key key, Supplier<BrokerException> notFound) {
         return change(
                 "delete",
                 key.type() + " " + key.name(),
@@ -226,9 +225,9 @@ public final class AccessAdministration {
     public CompletableFuture<Void> deleteRule(String id) {
         requireAdministrator();
         return delete(
-                new Key(Type.RULE, id),
+                new AccessEntry.Key(AccessEntry.Type.RULE, id),
                 () -> BrokerException.of(
-                        Reason.RULE_NOT_FOUND, "there is no rule with this id; list them to see theirs"));
+                        Reason.RULE_NOT_FOUND, "there is no rule with this id; list the rules to see their ids"));
     }
 
     /**
@@ -272,8 +271,8 @@ public final class AccessAdministration {
     public CompletableFuture<Void> deleteQuota(Subject subject) {
         requireAdministrator();
         return delete(
-                new Key(Type.QUOTA, subject.toString()),
-                () -> BrokerException.of(Reason.QUOTA_NOT_FOUND, "there is no quota of " + requireValid(subject)));
+                new AccessEntry.Key(AccessEntry.Type.QUOTA, subject.toString()),
+                () -> BrokerException.of(Reason.QUOTA_NOT_FOUND, "there is no quota for " + requireValid(subject)));
     }
 
     private static Subject requireValid(Subject subject) {
@@ -338,7 +337,7 @@ public final class AccessAdministration {
                 .isPresent()) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "a token lasts from a second to a hundred years, found " + lifetime.get(),
+                    "a token's lifetime must be from 1 second to 100 years, found " + lifetime.get(),
                     Map.of("field", "expiresIn"));
         }
         String secret = AccessToken.newSecret(random);
@@ -372,7 +371,7 @@ public final class AccessAdministration {
         return CompletableFuture.allOf(policy().unsortedTokens()
                 .filter(token -> token.hasEnded(now))
                 .limit(EXPIRED_TOKENS_REMOVED_MAX)
-                .map(token -> entries.delete(new Key(Type.TOKEN, token.id())))
+                .map(token -> entries.delete(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id())))
                 .toArray(CompletableFuture[]::new));
     }
 
@@ -386,8 +385,8 @@ public final class AccessAdministration {
             requireAdministratorOr(owner.get());
         }
         return delete(
-                new Key(Type.TOKEN, id),
+                new AccessEntry.Key(AccessEntry.Type.TOKEN, id),
                 () -> BrokerException.of(
-                        Reason.TOKEN_NOT_FOUND, "there is no token with this id; list them to see theirs"));
+                        Reason.TOKEN_NOT_FOUND, "there is no token with this id; list the tokens to see their ids"));
     }
 }

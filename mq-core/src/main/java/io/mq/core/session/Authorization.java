@@ -11,6 +11,7 @@ import java.util.Locale;
 /** A parsed {@code authorization} header. See RFC 7617 (Basic) and RFC 6750 (Bearer). */
 sealed interface Authorization {
 
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Basic(String user, char[] password) implements Authorization {}
 
     record Bearer(String token) implements Authorization {}
@@ -39,7 +40,7 @@ sealed interface Authorization {
         try {
             text = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw refused("has no Base64 behind 'Basic '");
+            throw refused("has invalid Base64 after 'Basic '");
         }
         int colon = text.indexOf(':');
         if (colon < 0) {
@@ -52,7 +53,7 @@ sealed interface Authorization {
             String user = Subject.requireValidName("user", text.substring(0, colon));
             return new Basic(user, text.substring(colon + 1).toCharArray());
         } catch (BrokerException e) {
-            throw refused("names no user that there can be");
+            throw refused("contains an invalid user name");
         }
     }
 
@@ -62,6 +63,6 @@ sealed interface Authorization {
 
     static BrokerException unknownToken() {
         return BrokerException.of(
-                Reason.UNAUTHENTICATED, "the token is not known, or has ended or been taken back; make another one");
+                Reason.UNAUTHENTICATED, "the token is unknown, expired or revoked; create a new token");
     }
 }

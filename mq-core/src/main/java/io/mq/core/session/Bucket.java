@@ -40,7 +40,7 @@ final class Bucket {
 
     private void refill(long perSecond) {
         long now = nanoClock.getAsLong();
-        left = Math.min(perSecond, left + (now - lastNanos) / NANOS_PER_SECOND * perSecond);
+        left = Math.min((double) perSecond, left + (now - lastNanos) / NANOS_PER_SECOND * perSecond);
         lastNanos = now;
     }
 }

@@ -55,7 +55,7 @@ public enum CertificateUsers {
         } catch (BrokerException e) {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
-                    "the client's certificate has no name of a user where mq.access.certificate-user says: "
+                    "the client certificate has no valid user name in the field selected by mq.access.certificate-user: "
                             + e.getMessage());
         }
     }

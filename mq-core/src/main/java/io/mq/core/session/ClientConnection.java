@@ -27,7 +27,7 @@ public final class ClientConnection {
             return;
         }
         if (user.connections().getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
-            throw Bound.CONNECTIONS.exceeded(max, "close one or share it").retryAfter(RETRY);
+            throw Bound.CONNECTIONS.exceeded(max, "close or share a connection").retryAfter(RETRY);
         }
         users.add(user);
     }

@@ -56,7 +56,7 @@ final class CreatedTopics {
 
     private synchronized void reserve(TopicCreator creator, long max) {
         if (max < Long.MAX_VALUE && !exists(creator.topic()) && countOthers(creator) >= max) {
-            throw Bound.TOPICS.exceeded(max, "delete one");
+            throw Bound.TOPICS.exceeded(max, "delete a topic");
         }
         underWay.add(creator);
     }
@@ -88,7 +88,7 @@ final class CreatedTopics {
             if (failure != null) {
                 LOG.log(
                         Level.WARNING,
-                        "Topic {0} may not count against the quota of {1}: {2}",
+                        "Topic {0} might not be counted against the quota of {1}: {2}",
                         creator.topic(),
                         creator.user(),
                         Failures.cause(failure).getMessage());

@@ -107,7 +107,7 @@ public final class Grant {
     private static BrokerException gone() {
         return BrokerException.of(
                 Reason.UNAUTHENTICATED,
-                "the password, token or certificate that this call came with is not good any more; sign in again");
+                "the password, token or certificate of this call is no longer valid; sign in again");
     }
 
     Identity identity() {
@@ -123,7 +123,7 @@ public final class Grant {
     private static BrokerException unknown() {
         return BrokerException.of(
                 Reason.UNAUTHENTICATED,
-                "this call needs a user: send a password or a token with it, or connect with a certificate");
+                "this call requires authentication: send a password or a token, or connect with a client certificate");
     }
 
     public Caller caller() {
@@ -224,7 +224,7 @@ public final class Grant {
         }
         return BrokerException.of(
                 Reason.PERMISSION_DENIED,
-                "'%s' may not %s; whoever administers this cluster can allow it".formatted(caller.name(), action),
+                "'%s' may not %s; ask an administrator for permission".formatted(caller.name(), action),
                 Map.of("operation", operation.toString(), "resource", resource.toString()));
     }
 

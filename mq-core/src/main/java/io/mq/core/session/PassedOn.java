@@ -49,7 +49,7 @@ public record PassedOn(Identity identity, String address) {
         String text = new String(Base64.getUrlDecoder().decode(header), StandardCharsets.UTF_8);
         int end = text.indexOf(SEPARATOR);
         if (end < 0) {
-            throw new IllegalArgumentException("no address");
+            throw new IllegalArgumentException("missing address");
         }
         return new PassedOn(identity(text.substring(end + 1).split(SEPARATOR, -1)), text.substring(0, end));
     }

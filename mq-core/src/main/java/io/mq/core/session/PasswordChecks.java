@@ -92,7 +92,7 @@ final class PasswordChecks {
         if (!calls.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
-                            "%d calls already wait for a password check; try again".formatted(CALLS_MAX))
+                            "%d calls are already waiting for a password check; try again".formatted(CALLS_MAX))
                     .retryAfter(BUSY_RETRY);
         }
         CompletableFuture<Identity> check =
@@ -135,7 +135,7 @@ final class PasswordChecks {
             return CompletableFuture.supplyAsync(work, checks);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
-                    BrokerException.of(Reason.BROKER_BUSY, "too many passwords wait to be checked; try again")
+                    BrokerException.of(Reason.BROKER_BUSY, "too many password checks are waiting; try again")
                             .retryAfter(BUSY_RETRY));
         }
     }
@@ -181,7 +181,7 @@ final class PasswordChecks {
             isStoreFailing = false;
             return found;
         } catch (RuntimeException e) {
-            LOG.log(isStoreFailing ? Level.DEBUG : Level.WARNING, "An identity store failed; its users are refused", e);
+            LOG.log(isStoreFailing ? Level.DEBUG : Level.WARNING, "An identity store failed; its users cannot authenticate", e);
             isStoreFailing = true;
             return Optional.empty();
         }
@@ -189,6 +189,6 @@ final class PasswordChecks {
 
     private static BrokerException wrong() {
         return BrokerException.of(
-                Reason.UNAUTHENTICATED, "user or password is wrong; whoever administers this cluster can set another");
+                Reason.UNAUTHENTICATED, "user or password is wrong; an administrator can reset the password");
     }
 }

@@ -108,7 +108,7 @@ public final class Sessions {
     /** Returns the shared session that allows everything. May be called only if authentication is off. */
     public Session unsigned() {
         if (isOn()) {
-            throw new IllegalStateException("a call has come past the door");
+            throw new IllegalStateException("a call bypassed the authentication filter");
         }
         return free;
     }
@@ -128,7 +128,7 @@ public final class Sessions {
         if (identity instanceof Identity.Named named && named.isNameTaken(policy)) {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
-                    "'%s' is a user with a password here, for whom nobody else vouches; sign in with that, or under another name"
+                    "'%s' is a local user with a password and cannot be authenticated externally; sign in with the password, or under another name"
                             .formatted(named.name()));
         }
         Trail trail = new Trail(audit, clock, address);
@@ -166,7 +166,7 @@ public final class Sessions {
         // Complete a separate future, because a dependent stage would wrap each failure in a CompletionException with a
         // costly stack trace.
         CompletableFuture<Session> counted = new CompletableFuture<>();
-        var whenCounted = session.handle((signedIn, failure) -> {
+        var unused = session.handle((signedIn, failure) -> {
             if (failure == null) {
                 return counted.complete(signedIn);
             }
@@ -227,7 +227,7 @@ public final class Sessions {
         } catch (IllegalArgumentException e) {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
-                    "another node passed this call on and did not say whose it is; update the older one");
+                    "another node forwarded this call without a valid caller identity; upgrade the older node");
         }
     }
 
@@ -289,7 +289,7 @@ public final class Sessions {
         } catch (CertificateException e) {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
-                    "the client's certificate has expired, or is not valid yet; connect with another");
+                    "the client certificate has expired or is not valid yet; connect with a valid certificate");
         }
         return new Identity.Certified(certificateUsers.nameIn(certificate), end);
     }
@@ -327,7 +327,7 @@ public final class Sessions {
         try {
             call.accept(reason);
         } catch (RuntimeException e) {
-            LOG.log(Level.DEBUG, "A call had ended by itself", e);
+            LOG.log(Level.DEBUG, "The call had already ended", e);
         }
     }
 

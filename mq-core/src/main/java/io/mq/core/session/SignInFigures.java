@@ -25,7 +25,7 @@ public final class SignInFigures {
     void anonymous(String address) {
         anonymousCalls.increment();
         if (anonymousAddresses.size() < ADDRESSES_MAX && anonymousAddresses.add(address)) {
-            LOG.log(Level.INFO, "A client at {0} calls without signing in", address);
+            LOG.log(Level.INFO, "A client at {0} is calling without authentication", address);
         }
     }
 

@@ -24,16 +24,17 @@ final class WaitingCalls {
      * @param check throws a {@link BrokerException} if the caller is no longer authorized
      * @param discard receives a result that is not delivered to the caller
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are deliberately compared by identity.
     <T> CompletableFuture<T> guard(CompletableFuture<T> call, Runnable check, Consumer<T> discard) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         checks.put(answer, check);
-        var whenAnswered = answer.whenComplete((result, failure) -> {
+        var unusedCleanup = answer.whenComplete((result, failure) -> {
             checks.remove(answer);
             if (failure != null) {
                 call.completeExceptionally(failure);
             }
         });
-        var whenDone = call.whenComplete((result, failure) -> {
+        var unusedCompletion = call.whenComplete((result, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
                 return;

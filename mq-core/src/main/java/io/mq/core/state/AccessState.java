@@ -1,7 +1,6 @@
 package io.mq.core.state;
 
 import io.mq.core.access.AccessEntry;
-import io.mq.core.access.AccessEntry.Key;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.User;
@@ -18,10 +17,10 @@ import java.util.Optional;
 /** A shard's users, tokens and access rules. Modified only by the state machine thread; any thread may read. */
 public final class AccessState implements StatePart {
 
-    public static final StateTable<Key, AccessEntry> ENTRIES = new AccessRows();
+    public static final StateTable<AccessEntry.Key, AccessEntry> ENTRIES = new AccessRows();
 
     private final AccessPolicy policy = new AccessPolicy();
-    private final TableChanges<Key, AccessEntry> changes = new TableChanges<>();
+    private final TableChanges<AccessEntry.Key, AccessEntry> changes = new TableChanges<>();
 
     public AccessPolicy policy() {
         return policy;
@@ -34,11 +33,11 @@ public final class AccessState implements StatePart {
     }
 
     private Boolean put(PutAccessEntryCommand command) {
-        Key key = command.entry().key();
+        AccessEntry.Key key = command.entry().key();
         Optional<AccessEntry> before = policy.find(key);
         boolean isThere = before.isPresent();
         if (isThere && command.expected() == Expected.NOTHING) {
-            throw refused(Reason.USER_EXISTS, key, "exists already");
+            throw refused(Reason.USER_EXISTS, key, "already exists");
         }
         if (!isThere && command.expected() == Expected.SOMETHING) {
             throw refused(Reason.USER_NOT_FOUND, key, "does not exist");
@@ -72,19 +71,19 @@ public final class AccessState implements StatePart {
         if (entry.key().type() != AccessEntry.Type.TOKEN) {
             return;
         }
-        Key owner = new Key(AccessEntry.Type.USER, AccessToken.of(entry).owner());
+        AccessEntry.Key owner = new AccessEntry.Key(AccessEntry.Type.USER, AccessToken.of(entry).owner());
         if (!policy.contains(owner)) {
             throw refused(Reason.USER_NOT_FOUND, owner, "does not exist");
         }
     }
 
-    private static BrokerException refused(Reason reason, Key key, String text) {
+    private static BrokerException refused(Reason reason, AccessEntry.Key key, String text) {
         return BrokerException.of(
                 reason, "%s '%s' %s".formatted(key.type(), key.name(), text), Map.of("name", key.name()));
     }
 
-    private Boolean delete(Key key) {
-        List<Key> gone = policy.remove(key);
+    private Boolean delete(AccessEntry.Key key) {
+        List<AccessEntry.Key> gone = policy.remove(key);
         gone.forEach(changes::remove);
         return !gone.isEmpty();
     }
@@ -107,6 +106,6 @@ public final class AccessState implements StatePart {
     @Override
     public void removeTopic(Topic topic) {
         // Keep the access rules: they refer to topic names, and so also apply to a future topic with this name.
-        delete(new Key(AccessEntry.Type.TOPIC_CREATOR, topic.name()));
+        delete(new AccessEntry.Key(AccessEntry.Type.TOPIC_CREATOR, topic.name()));
     }
 }

@@ -125,7 +125,7 @@ public final class Backlogs implements StatePart, LogUser {
         Backlog backlog = find(queue)
                 .orElseThrow(() -> BrokerException.of(
                         Reason.GROUP_NOT_FOUND,
-                        "consumer group '%s' has received nothing of this topic, or was deleted"
+                        "consumer group '%s' has received nothing from this topic, or was deleted"
                                 .formatted(queue.group()),
                         Map.of("consumer_group", queue.group())));
         add(backlog);

@@ -63,7 +63,7 @@ public final class Catalog implements StatePart {
     }
 
     static BrokerException gone() {
-        return BrokerException.of(Reason.TOPIC_NOT_FOUND, "the topic was deleted while this call was under way");
+        return BrokerException.of(Reason.TOPIC_NOT_FOUND, "the topic was deleted while this call was in progress");
     }
 
     static BrokerException notFound(String field, String name) {
@@ -123,6 +123,7 @@ public final class Catalog implements StatePart {
                 .on(PutTopicCommand.class, command -> put(command.topic()));
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the state machine thread writes nextId.
     private Created create(CreateTopicCommand command) throws IOException {
         Optional<Topic> present = find(command.name());
         if (present.isPresent()) {
@@ -145,7 +146,7 @@ public final class Catalog implements StatePart {
         }
         throw BrokerException.of(
                 Reason.TOPIC_EXISTS,
-                "topic '%s' exists with %d partitions, and these or its config differ from what was asked; use AlterTopic to change them"
+                "topic '%s' exists with %d partitions, and its partition count or config differs from the request; use AlterTopic to change them"
                         .formatted(present.name(), present.partitions()),
                 Map.of("topic", present.name(), "partitions", Integer.toString(present.partitions())));
     }
@@ -163,6 +164,7 @@ public final class Catalog implements StatePart {
         return change(topic.with(partitions, topic.config().with(command.change())), topic.partitions());
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the state machine thread writes nextId.
     private Topic mirror(MirrorTopicCommand command) throws IOException {
         Topic origin = require(command.topicId());
         String name = origin.name() + Names.DEAD_LETTER_SUFFIX;

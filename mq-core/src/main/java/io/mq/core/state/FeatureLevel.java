@@ -44,7 +44,7 @@ public final class FeatureLevel implements StatePart {
         if (level > Levels.NEWEST) {
             throw new StartupException(
                     StartupFailure.NEWER_DATA_FORMAT,
-                    "the data has feature level %d, and this version of mq knows levels up to %d; start the newer one"
+                    "the data has feature level %d, but this version of mq supports levels up to %d; start a newer version"
                             .formatted(level, Levels.NEWEST));
         }
     }

@@ -56,7 +56,7 @@ public final class Generations {
     public static BrokerException outdated(GroupOffset.Key key, long generation) {
         return BrokerException.of(
                 Reason.COMMIT_FENCED,
-                "partition %d of generation %d is no longer this consumer's, or a seek has moved its group; go on with what is assigned now"
+                "partition %d (generation %d) is no longer assigned to this consumer, or a seek has moved its group; continue with the current assignment"
                         .formatted(key.partition().partition(), generation),
                 Map.of("consumer_group", key.group(), "generation", Long.toString(generation)));
     }

@@ -147,7 +147,7 @@ public final class GroupOffsets implements StatePart {
         if (offset < 0 || offset > end) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    "offset %d cannot be committed: the partition has offsets %d to %d, and the next one to read may be committed at most"
+                    "offset %d cannot be committed: the partition has offsets %d to %d, and a committed offset can be at most the end offset"
                             .formatted(offset, log.start(), end),
                     Map.of("start", Long.toString(log.start()), "end", Long.toString(end)));
         }

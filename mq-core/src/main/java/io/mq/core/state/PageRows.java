@@ -21,6 +21,7 @@ final class PageRows extends StateTable<PageKey, ByteBuffer> {
     }
 
     @Override
+    @SuppressWarnings("ByteBufferBackingArray") // Every page is a heap buffer that spans its whole array.
     void write(DataOutput out, PageKey key, ByteBuffer page) throws IOException {
         out.writeUTF(key.group());
         LogRows.write(out, key.partition());

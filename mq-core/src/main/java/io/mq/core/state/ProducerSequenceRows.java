@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.state.ProducerSequences.Key;
 import io.mq.core.state.ProducerSequences.StoredBatch;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -10,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /** The checkpoint table of sequence numbers for each idempotent producer and partition. */
-final class ProducerSequenceRows extends StateTable<Key, ProducerSequences> {
+final class ProducerSequenceRows extends StateTable<ProducerSequences.Key, ProducerSequences> {
 
     ProducerSequenceRows() {
         super("producer_sequence");
     }
 
     @Override
-    void write(DataOutput out, Key key, ProducerSequences sequences) throws IOException {
+    void write(DataOutput out, ProducerSequences.Key key, ProducerSequences sequences) throws IOException {
         out.writeLong(key.producerId());
         LogRows.write(out, key.partition());
         out.writeInt(sequences.nextSequence());
@@ -30,8 +29,8 @@ final class ProducerSequenceRows extends StateTable<Key, ProducerSequences> {
     }
 
     @Override
-    Map.Entry<Key, ProducerSequences> read(DataInput in, int version) throws IOException {
-        Key key = new Key(in.readLong(), LogRows.readPartition(in));
+    Map.Entry<ProducerSequences.Key, ProducerSequences> read(DataInput in, int version) throws IOException {
+        ProducerSequences.Key key = new ProducerSequences.Key(in.readLong(), LogRows.readPartition(in));
         int nextSequence = in.readInt();
         List<StoredBatch> recent = new ArrayList<>();
         for (int rest = in.readInt(); rest > 0; rest--) {

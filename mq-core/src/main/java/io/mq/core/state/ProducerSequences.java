@@ -60,12 +60,12 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
         if (ahead < 0 && ahead + batch.count() <= 0) {
             throw refusal(
                     Reason.SEQUENCE_FORGOTTEN,
-                    "base_sequence %s was stored before, more than %d batches ago, and where is no longer known; go on with %s",
+                    "base_sequence %s was already stored more than %d batches ago, and its offset is no longer known; continue with %s",
                     sequence);
         }
         throw refusal(
                 Reason.SEQUENCE_GAP,
-                "base_sequence: found %s, of a batch that is neither the next one nor one of the last %d; send the batches from %s on, in order",
+                "base_sequence: found %s, which matches neither the next batch nor one of the last %d; send the batches in order, starting at %s",
                 sequence);
     }
 

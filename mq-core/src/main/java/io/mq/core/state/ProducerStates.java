@@ -9,7 +9,6 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.ProducerSequences.Key;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ProducerStates implements StatePart {
 
     public static final StateTable<Long, ProducerState> PRODUCERS = new ProducerRows();
-    public static final StateTable<Key, ProducerSequences> SEQUENCES = new ProducerSequenceRows();
+    public static final StateTable<ProducerSequences.Key, ProducerSequences> SEQUENCES = new ProducerSequenceRows();
 
     private final Catalog catalog;
 
@@ -37,7 +36,7 @@ public final class ProducerStates implements StatePart {
     private final ProducersByUse byUse = new ProducersByUse();
     private final SequenceMap sequences = new SequenceMap();
     private final TableChanges<Long, ProducerState> changes = new TableChanges<>();
-    private final TableChanges<Key, ProducerSequences> sequenceChanges = new TableChanges<>();
+    private final TableChanges<ProducerSequences.Key, ProducerSequences> sequenceChanges = new TableChanges<>();
 
     ProducerStates(Catalog catalog) {
         this.catalog = catalog;
@@ -54,7 +53,7 @@ public final class ProducerStates implements StatePart {
 
     /** Returns whether the partition has sequence state for the producer. */
     public boolean hasSequences(long producerId, PartitionId partition) {
-        return sequences.contains(new Key(producerId, partition));
+        return sequences.contains(new ProducerSequences.Key(producerId, partition));
     }
 
     /** Returns the number of (producer, partition) pairs that have sequence state. */
@@ -80,7 +79,7 @@ public final class ProducerStates implements StatePart {
     }
 
     /** Returns a read-only view of the sequence state for each producer and partition. */
-    Map<Key, ProducerSequences> sequences() {
+    Map<ProducerSequences.Key, ProducerSequences> sequences() {
         return sequences.asMap();
     }
 
@@ -151,7 +150,7 @@ public final class ProducerStates implements StatePart {
         for (PartitionId partition : sequences.partitions(producerId, topicId)) {
             next.put(
                     partition.partition(),
-                    sequences.find(new Key(producerId, partition)).nextSequence());
+                    sequences.find(new ProducerSequences.Key(producerId, partition)).nextSequence());
         }
         return next;
     }
@@ -165,7 +164,7 @@ public final class ProducerStates implements StatePart {
      */
     OptionalLong findDuplicate(PartitionId partition, RecordBatch batch) {
         requireCurrent(batch);
-        return sequences.find(new Key(batch.producerId(), partition)).findDuplicate(batch);
+        return sequences.find(new ProducerSequences.Key(batch.producerId(), partition)).findDuplicate(batch);
     }
 
     private void requireCurrent(RecordBatch batch) {
@@ -173,7 +172,7 @@ public final class ProducerStates implements StatePart {
         if (producer == null) {
             throw BrokerException.of(
                     Reason.PRODUCER_NOT_FOUND,
-                    "producer %s is unknown, or was idle for so long that it was forgotten; open a PublishStream with its producer_id"
+                    "producer %s is unknown, or has expired after being idle; open a PublishStream with its producer_id"
                             .formatted(Long.toUnsignedString(batch.producerId())),
                     Map.of("producer_id", Long.toUnsignedString(batch.producerId())));
         }
@@ -185,14 +184,14 @@ public final class ProducerStates implements StatePart {
     private static BrokerException fenced(long producerId, int epoch, int itsEpoch) {
         return BrokerException.of(
                 Reason.PRODUCER_FENCED,
-                "producer %s has begun anew, elsewhere or later: its epoch is %d and not %d"
+                "producer %s was fenced by a newer stream: its epoch is %d, not %d"
                         .formatted(Long.toUnsignedString(producerId), epoch, itsEpoch),
                 Map.of("producer_id", Long.toUnsignedString(producerId), "epoch", Integer.toString(epoch)));
     }
 
     /** Updates the producer's sequence state after a batch has been appended. */
     void stored(PartitionId partition, RecordBatch batch) {
-        Key key = new Key(batch.producerId(), partition);
+        ProducerSequences.Key key = new ProducerSequences.Key(batch.producerId(), partition);
         ProducerSequences more = sequences.find(key).with(batch);
         sequences.put(key, more);
         sequenceChanges.put(key, more);

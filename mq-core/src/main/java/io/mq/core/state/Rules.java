@@ -19,7 +19,7 @@ final class Rules {
 
     <R, C extends Command<R>> Rules on(Class<C> command, Rule<C, R> rule) {
         if (byCommand.putIfAbsent(command, rule) != null) {
-            throw new IllegalStateException("two parts of the state have a rule for " + command.getSimpleName());
+            throw new IllegalStateException("two parts of the state have a handler for " + command.getSimpleName());
         }
         return this;
     }
@@ -29,7 +29,7 @@ final class Rules {
         for (CommandType type : CommandType.values()) {
             if (!byCommand.containsKey(type.command())) {
                 throw new IllegalStateException(
-                        "no part of the state has a rule for " + type.command().getSimpleName());
+                        "no part of the state has a handler for " + type.command().getSimpleName());
             }
         }
     }

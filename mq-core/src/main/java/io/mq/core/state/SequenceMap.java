@@ -1,7 +1,6 @@
 package io.mq.core.state;
 
 import io.mq.core.message.PartitionId;
-import io.mq.core.state.ProducerSequences.Key;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,20 +21,20 @@ import java.util.function.Consumer;
  */
 final class SequenceMap {
 
-    private final Map<Key, ProducerSequences> byKey = new ConcurrentHashMap<>();
+    private final Map<ProducerSequences.Key, ProducerSequences> byKey = new ConcurrentHashMap<>();
 
     /** An index of each producer's partitions, in sorted order. Invariant: no set is empty. */
     private final Map<Long, NavigableSet<PartitionId>> byProducer = new HashMap<>();
 
     /** An index of the keys by topic id. Invariant: no set is empty. */
-    private final Map<Integer, Set<Key>> byTopic = new HashMap<>();
+    private final Map<Integer, Set<ProducerSequences.Key>> byTopic = new HashMap<>();
 
     /** Returns the sequence state for a key, or {@link ProducerSequences#NONE} if there is none. */
-    ProducerSequences find(Key key) {
+    ProducerSequences find(ProducerSequences.Key key) {
         return byKey.getOrDefault(key, ProducerSequences.NONE);
     }
 
-    boolean contains(Key key) {
+    boolean contains(ProducerSequences.Key key) {
         return byKey.containsKey(key);
     }
 
@@ -54,7 +53,7 @@ final class SequenceMap {
     }
 
     /** Returns a read-only view of all entries. */
-    Map<Key, ProducerSequences> asMap() {
+    Map<ProducerSequences.Key, ProducerSequences> asMap() {
         return Collections.unmodifiableMap(byKey);
     }
 
@@ -65,7 +64,7 @@ final class SequenceMap {
                 .subSet(new PartitionId(topicId, 0), true, new PartitionId(topicId, Integer.MAX_VALUE), true);
     }
 
-    void put(Key key, ProducerSequences sequences) {
+    void put(ProducerSequences.Key key, ProducerSequences sequences) {
         if (byKey.put(key, sequences) == null) {
             byProducer.computeIfAbsent(key.producerId(), id -> new TreeSet<>()).add(key.partition());
             byTopic.computeIfAbsent(key.partition().topicId(), id -> new HashSet<>())
@@ -80,13 +79,13 @@ final class SequenceMap {
     }
 
     /** Removes all of a producer's entries, passing each removed key to {@code removedKeys}. */
-    void removeProducer(long producerId, Consumer<Key> removedKeys) {
+    void removeProducer(long producerId, Consumer<ProducerSequences.Key> removedKeys) {
         Set<PartitionId> removed = byProducer.remove(producerId);
         if (removed == null) {
             return;
         }
         for (PartitionId partition : removed) {
-            Key key = new Key(producerId, partition);
+            ProducerSequences.Key key = new ProducerSequences.Key(producerId, partition);
             byKey.remove(key);
             remove(byTopic, partition.topicId(), key);
             removedKeys.accept(key);
@@ -94,12 +93,12 @@ final class SequenceMap {
     }
 
     /** Removes all of a topic's entries, passing each removed key to {@code removedKeys}. */
-    void removeTopic(int topicId, Consumer<Key> removedKeys) {
-        Set<Key> removed = byTopic.remove(topicId);
+    void removeTopic(int topicId, Consumer<ProducerSequences.Key> removedKeys) {
+        Set<ProducerSequences.Key> removed = byTopic.remove(topicId);
         if (removed == null) {
             return;
         }
-        for (Key key : removed) {
+        for (ProducerSequences.Key key : removed) {
             byKey.remove(key);
             remove(byProducer, key.producerId(), key.partition());
             removedKeys.accept(key);

@@ -50,7 +50,7 @@ public record StateDelta(
         StateDelta complete(LogPosition applied) {
             for (StateTable<?, ?> table : StateTables.ALL) {
                 if (!tables.containsKey(table)) {
-                    throw new IllegalStateException("no part of the state says what has changed in table " + table);
+                    throw new IllegalStateException("no part of the state reports the changes to table " + table);
                 }
             }
             return at(applied);

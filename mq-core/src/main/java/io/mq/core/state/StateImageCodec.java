@@ -60,7 +60,7 @@ public final class StateImageCodec {
     public static StateImage decode(DataInput in) throws IOException {
         int version = in.readInt();
         if (version < 1 || version > VERSION) {
-            throw new IOException("the state has version %d, this mq reads versions up to %d; update this node"
+            throw new IOException("the state has version %d, but this node reads versions up to %d; upgrade this node"
                     .formatted(version, VERSION));
         }
         StateImage image = new StateImage(new LogPosition(in.readLong(), in.readLong()), in.readInt());

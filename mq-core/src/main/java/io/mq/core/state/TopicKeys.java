@@ -78,14 +78,14 @@ public final class TopicKeys implements StatePart {
         if (!batch.isSealed()) {
             if (masterKeyId != NONE) {
                 throw BrokerException.notLeading(
-                        "encryption has begun meanwhile, so nothing was stored; send it again");
+                        "encryption was enabled during the request, so nothing was stored; retry");
             }
             return;
         }
         TopicKey key = byId.get(SealedBatch.keyId(batch));
         if (key == null || key.topicId() != topicId) {
             throw BrokerException.notLeading(
-                    "the topic's new key did not get into the log, so nothing was stored; send it again");
+                    "the topic's new key was not committed, so nothing was stored; retry");
         }
     }
 
@@ -99,7 +99,7 @@ public final class TopicKeys implements StatePart {
         TopicKey present = byId.get(key.id());
         if (present != null && present.topicId() != key.topicId()) {
             throw new IllegalStateException(
-                    "topics %d and %d have a key of the same id".formatted(present.topicId(), key.topicId()));
+                    "topics %d and %d have keys with the same id".formatted(present.topicId(), key.topicId()));
         }
         put(key);
         changes.put(key.id(), key);

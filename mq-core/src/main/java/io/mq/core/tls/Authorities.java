@@ -35,7 +35,7 @@ record Authorities(List<X509Certificate> certificates) {
             factory.init(store);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalStateException("this Java keeps no certificates in memory", e);
+            throw new IllegalStateException("cannot create an in-memory truststore", e);
         }
     }
 }

@@ -43,8 +43,8 @@ record CertificateFile(
         }
         if (password.isEmpty()) {
             throw file.bad(
-                    "is no PEM file, and a PKCS12 file needs a password",
-                    "give a PEM file, or the one that has the password by " + passwordKey);
+                    "is not a PEM file, and a PKCS12 file needs a password",
+                    "use a PEM file, or specify the password file with " + passwordKey);
         }
         return ofPkcs12(file, bytes, password.get());
     }
@@ -66,9 +66,9 @@ record CertificateFile(
         } catch (UnusableKeyException e) {
             throw file.bad(e.getMessage(), e.remedy(), e);
         } catch (CertificateException e) {
-            throw file.bad("has a damaged certificate", "copy the file anew", e);
+            throw file.bad("has a damaged certificate", "copy the file again", e);
         } catch (IllegalArgumentException e) {
-            throw file.bad(e.getMessage(), "copy the file anew", e);
+            throw file.bad(e.getMessage(), "copy the file again", e);
         }
     }
 
@@ -87,12 +87,12 @@ record CertificateFile(
         } catch (IOException e) {
             throw e.getCause() instanceof UnrecoverableKeyException
                     ? file.bad(
-                            "is not opened by the password in " + passwordFile,
-                            "give the file that has the right one",
+                            "cannot be opened with the password in " + passwordFile,
+                            "specify a file with the correct password",
                             e)
-                    : file.bad("is neither a PEM nor a PKCS12 file", "give one of certificates and keys", e);
+                    : file.bad("is neither a PEM nor a PKCS12 file", "specify a certificate or key file", e);
         } catch (GeneralSecurityException e) {
-            throw file.bad("cannot be used (%s)".formatted(e.getMessage()), "make it anew by keytool", e);
+            throw file.bad("cannot be used (%s)".formatted(e.getMessage()), "recreate it with keytool", e);
         }
     }
 
@@ -120,8 +120,8 @@ record CertificateFile(
     Authorities authorities() {
         if (trusted.isEmpty()) {
             throw file.bad(
-                    "holds no certificate to trust",
-                    "give a PEM file with the authority's, or put that into this one by keytool -importcert");
+                    "contains no trusted certificate",
+                    "use a PEM file with the CA certificate, or import that certificate with keytool -importcert");
         }
         return new Authorities(trusted);
     }

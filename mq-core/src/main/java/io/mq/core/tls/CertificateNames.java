@@ -58,8 +58,8 @@ final class CertificateNames {
         String lowerHost = host.toLowerCase(Locale.ROOT);
         int dot = lowerHost.indexOf('.');
         return lowerName.equals(lowerHost)
-                || lowerName.startsWith("*.")
+                || (lowerName.startsWith("*.")
                         && dot > 0
-                        && lowerName.substring(1).equals(lowerHost.substring(dot));
+                        && lowerName.substring(1).equals(lowerHost.substring(dot)));
     }
 }

@@ -39,7 +39,7 @@ public final class CertificateWatch implements Closeable {
         try {
             certificates.refresh();
         } catch (RuntimeException e) {
-            LOG.log(Level.ERROR, "Looking for new certificates failed; it will be tried again", e);
+            LOG.log(Level.ERROR, "Checking for new certificates failed and will be retried", e);
         }
     }
 

@@ -35,7 +35,7 @@ final class ClientFiles {
         }
         SettingFile shown = certificate.orElseThrow(() -> new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
-                "%s is given but %s is not; TLS for clients needs a certificate: give it too, or neither for none"
+                "%s is set but %s is not; TLS for clients needs a certificate: set both, or neither to disable TLS"
                         .formatted(given.get(0).setting().key(), TlsSettings.CERTIFICATE.key())));
         return Optional.of(new LiveCertificates(
                 TlsSettings.CERTIFICATE.key(),
@@ -66,11 +66,11 @@ final class ClientFiles {
                 .ifPresent(both -> {
                     throw file.file()
                             .bad(
-                                    "has the authority %s, which the nodes trust, too (%s), so that each client could pass for a node"
+                                    "contains the CA %s, which is also trusted for nodes (%s), so any client could impersonate a node"
                                             .formatted(
                                                     both.getSubjectX500Principal(),
                                                     ClusterSettings.TLS_TRUSTSTORE.key()),
-                                    "give clients certificates of another authority");
+                                    "issue client certificates from a different CA");
                 });
         return authorities;
     }

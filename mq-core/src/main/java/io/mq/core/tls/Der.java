@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param whole the complete encoding, which consists of tag, length and contents
  */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Der(int tag, byte[] contents, byte[] whole) {
 
     static final int INTEGER = 0x02;
@@ -44,7 +45,7 @@ record Der(int tag, byte[] contents, byte[] whole) {
         int bytes = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + Byte.SIZE - 1) / Byte.SIZE;
         out.write(LONG_LENGTH | bytes);
         for (int i = bytes - 1; i >= 0; i--) {
-            out.write(length >>> i * Byte.SIZE);
+            out.write(length >>> (i * Byte.SIZE));
         }
     }
 
@@ -64,7 +65,7 @@ record Der(int tag, byte[] contents, byte[] whole) {
                 all.add(of(tag, contents));
             }
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("is cut off", e);
+            throw new IllegalArgumentException("is truncated", e);
         }
         return all;
     }
@@ -74,11 +75,11 @@ record Der(int tag, byte[] contents, byte[] whole) {
         if (length >= LONG_LENGTH) {
             int bytes = length - LONG_LENGTH;
             if (bytes == 0 || bytes > LENGTH_BYTES_MAX) {
-                throw new IllegalArgumentException("has a length that no key has");
+                throw new IllegalArgumentException("has an invalid length for a key");
             }
             length = 0;
             for (int i = 0; i < bytes; i++) {
-                length = length << Byte.SIZE | in.get() & 0xff;
+                length = (length << Byte.SIZE) | (in.get() & 0xff);
             }
         }
         if (length > in.remaining()) {

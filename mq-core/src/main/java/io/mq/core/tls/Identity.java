@@ -33,7 +33,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     static Identity of(CertificateFile certificates, CertificateFile keys) {
         if (keys.keys().size() != 1) {
             throw keys.file()
-                    .bad("holds %d private keys".formatted(keys.keys().size()), "give one, for the certificate");
+                    .bad("holds %d private keys".formatted(keys.keys().size()), "provide exactly one, matching the certificate");
         }
         PrivateKey key = keys.keys().get(0);
         List<X509Certificate> others = new ArrayList<>(certificates.shown());
@@ -44,7 +44,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
                         .file()
                         .bad(
                                 "has no certificate for the private key in " + keys.file(),
-                                "give the two that were made together"));
+                                "use a certificate and key that match"));
         others.remove(own);
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         Optional<X509Certificate> next = issuer(own, others);
@@ -82,7 +82,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             throw certificates
                     .file()
                     .bad(
-                            "has the certificate of %s and that of %s, but not that of %s between them"
+                            "has the certificates of %s and %s, but not the intermediate certificate of %s"
                                     .formatted(
                                             last.getSubjectX500Principal(),
                                             others.stream()
@@ -90,7 +90,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
                                                             .toString())
                                                     .collect(Collectors.joining(" and ")),
                                             last.getIssuerX500Principal()),
-                            "put it into the file, too: clients refuse a chain with a gap");
+                            "add it to the file, because clients reject an incomplete chain");
         }
     }
 
@@ -125,7 +125,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             factory.init(store, NO_PASSWORD);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalStateException("this Java keeps no keys in memory", e);
+            throw new IllegalStateException("cannot create an in-memory keystore", e);
         }
     }
 

@@ -128,7 +128,7 @@ public final class LiveCertificates {
         } catch (StartupException e) {
             pending = null;
             refusal = Optional.of(e.getMessage());
-            LOG.log(Level.WARNING, "The certificate of {0} stays the one that it was: {1}", setting, e.getMessage());
+            LOG.log(Level.WARNING, "The certificate of {0} was not reloaded, and the previous one stays in use: {1}", setting, e.getMessage());
         }
         if (pending != null && pending.isValidAt(now)) {
             renew(pending, now);
@@ -138,7 +138,7 @@ public final class LiveCertificates {
             reminded = now;
             LOG.log(
                     Level.WARNING,
-                    "The certificate of {0} expires at {1}; put a new one into the file",
+                    "The certificate of {0} expires at {1}; put a renewed certificate in the file",
                     setting,
                     end());
         }
@@ -150,7 +150,7 @@ public final class LiveCertificates {
             refusal = next.isValidAt(now.plus(CLOCK_SKEW_MAX))
                     ? Optional.empty()
                     : Optional.of(
-                            "the new certificate of %s is valid from %s to %s; the previous one stays in use while it is not valid"
+                            "the new certificate of %s is valid from %s to %s; the previous one stays in use while the new one is not valid"
                                     .formatted(
                                             setting,
                                             next.identity
@@ -182,7 +182,7 @@ public final class LiveCertificates {
         }
         Instant now = clock.instant();
         return isEndNear(now)
-                ? Optional.of("the certificate of %s expires in %s, at %s; put a new one into the file"
+                ? Optional.of("the certificate of %s expires in %s, at %s; put a renewed certificate in the file"
                         .formatted(setting, shown(Duration.between(now, end())), end()))
                 : Optional.empty();
     }
@@ -235,7 +235,7 @@ public final class LiveCertificates {
             context.init(new KeyManager[] {keys}, trusted, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no " + protocol, e);
+            throw new IllegalStateException("this JVM does not support " + protocol, e);
         }
     }
 }

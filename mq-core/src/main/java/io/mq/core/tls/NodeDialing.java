@@ -87,7 +87,7 @@ public final class NodeDialing {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw new CertificateException("this side connects");
+            throw new CertificateException("this trust manager is only for outgoing connections");
         }
 
         @Override

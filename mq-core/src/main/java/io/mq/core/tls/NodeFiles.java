@@ -64,7 +64,7 @@ public final class NodeFiles {
         return SettingFile.of(configuration, setting)
                 .orElseThrow(() -> new StartupException(
                         StartupFailure.BAD_CONFIGURATION,
-                        "%s is given but %s is not; TLS between nodes needs both: give it too, or neither for none"
+                        "%s is set but %s is not; TLS between nodes needs both: set both, or neither to disable TLS"
                                 .formatted(given.get(0).setting().key(), setting.key())));
     }
 
@@ -77,7 +77,7 @@ public final class NodeFiles {
                             "has a certificate for %s, but the other nodes reach this one at %s"
                                     .formatted(
                                             CertificateNames.of(identity.chain().get(0)), host),
-                            "have one made with that host as a subject alternative name");
+                            "issue a certificate with that host as a subject alternative name");
         }
         X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
         X509ExtendedTrustManager trustManager = authorities.trustManager();
@@ -88,7 +88,7 @@ public final class NodeFiles {
             throw keystore.file()
                     .bad(
                             "has a certificate that %s does not trust (%s)".formatted(truststore, e.getMessage()),
-                            "the other nodes would not either: have it signed by that authority, for servers and clients, and not expired; if it was signed by one between, put that one's certificate behind it",
+                            "the other nodes would reject it too: use an unexpired certificate from that CA, valid for server and client authentication; if an intermediate CA signed it, append the intermediate certificate",
                             e);
         }
         return new Contents(identity, authorities);

@@ -41,7 +41,7 @@ public record NodeTls(
                 && configuration.get(ClusterSettings.ADDR).isPresent()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "%s is given but %s is not, and the nodes of a cluster pass clients' calls on to each other; give the nodes certificates too (docs/how-to/run-a-cluster.md), or %s=true"
+                    "%s is set but %s is not, and the nodes of a cluster forward client calls to each other; configure node certificates too (docs/how-to/run-a-cluster.md), or set %s=true"
                             .formatted(
                                     TlsSettings.CERTIFICATE.key(),
                                     ClusterSettings.TLS_KEYSTORE.key(),
@@ -73,7 +73,7 @@ public record NodeTls(
     public List<String> problems() {
         Optional<String> unfinished = forNodes.filter(nodes -> nodes.stage().takesPlain())
                 .map(nodes ->
-                        "whoever reaches the cluster's ports is taken for a node; once all nodes dial with TLS, take away "
+                        "any peer that reaches the cluster ports is trusted as a node; once all nodes connect with TLS, remove "
                                 + ClusterSettings.TLS_STAGE.key());
         return Stream.concat(certificates().stream().flatMap(each -> each.problem().stream()), unfinished.stream())
                 .toList();

@@ -78,6 +78,7 @@ public final class PeerCertificates {
         return holds(known.get(chain.get(0)));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A reload creates a new instance, which invalidates cached results.
     private boolean holds(Verdict before) {
         return before != null
                 && before.by == forNodes.orElseThrow().contents().authorities()

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  * @param headers the legacy RFC 1421 headers, or empty
  * @param contents the decoded DER bytes
  */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
 record PemBlock(String label, String headers, byte[] contents) {
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
@@ -56,7 +57,7 @@ record PemBlock(String label, String headers, byte[] contents) {
                     start == 0 ? "" : headers.group(1),
                     Base64.getMimeDecoder().decode(body.substring(start)));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("has a %s that is not whole".formatted(label), e);
+            throw new IllegalArgumentException("has an incomplete %s".formatted(label), e);
         }
     }
 }

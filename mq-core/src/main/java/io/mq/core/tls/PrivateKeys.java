@@ -31,7 +31,7 @@ final class PrivateKeys {
     /** The DER encoding of the EC OID 1.2.840.10045.2.1. The curve must be appended as its parameter. */
     private static final byte[] ELLIPTIC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
 
-    private static final String SAME_KEY_ANEW = "convert it by 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW'";
+    private static final String SAME_KEY_ANEW = "convert it with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW'";
 
     private PrivateKeys() {}
 
@@ -61,8 +61,8 @@ final class PrivateKeys {
     static PrivateKey of(PemBlock block, List<PemBlock> all, Optional<char[]> password) throws UnusableKeyException {
         if (block.headers().contains("ENCRYPTED")) {
             throw new UnusableKeyException(
-                    "has a key that is encrypted in a way of the past",
-                    "convert it by 'openssl pkcs8 -topk8 -in OLD -out NEW'",
+                    "has a key that is encrypted in a legacy format",
+                    "convert it with 'openssl pkcs8 -topk8 -in OLD -out NEW'",
                     null);
         }
         try {
@@ -72,10 +72,10 @@ final class PrivateKeys {
                 case "EC PRIVATE KEY" -> decode(framed(elliptic(block, all), block.contents()));
                 case "ENCRYPTED PRIVATE KEY" -> decode(decrypt(block.contents(), password));
                 default ->
-                    throw new UnusableKeyException("has a key of another kind, " + block.label(), SAME_KEY_ANEW, null);
+                    throw new UnusableKeyException("has a key of an unsupported type, " + block.label(), SAME_KEY_ANEW, null);
             };
         } catch (IllegalArgumentException e) {
-            throw new UnusableKeyException("has a damaged private key", "copy the file anew", e);
+            throw new UnusableKeyException("has a damaged private key", "copy the file again", e);
         }
     }
 
@@ -103,14 +103,14 @@ final class PrivateKeys {
                 .map(PemBlock::contents);
         byte[] curve = Stream.concat(inKey, beside)
                 .findFirst()
-                .orElseThrow(() -> new UnusableKeyException("has a key that names no curve", SAME_KEY_ANEW, null));
+                .orElseThrow(() -> new UnusableKeyException("has a key without a named curve", SAME_KEY_ANEW, null));
         return Der.of(Der.SEQUENCE, ELLIPTIC, curve).contents();
     }
 
     private static byte[] decrypt(byte[] contents, Optional<char[]> password) throws UnusableKeyException {
         if (password.isEmpty()) {
             throw new UnusableKeyException(
-                    "has an encrypted key, and no file with its password is given", "give one, or a plain key", null);
+                    "has an encrypted key, but no password file is set", "specify a password file, or use an unencrypted key", null);
         }
         try {
             EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(contents);
@@ -128,12 +128,12 @@ final class PrivateKeys {
             return encrypted.getKeySpec(cipher).getEncoded();
         } catch (NoSuchAlgorithmException e) {
             throw new UnusableKeyException(
-                    "has a key that is encrypted in a way that Java does not know",
-                    "convert it by 'openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW'",
+                    "has a key that is encrypted with an algorithm that Java does not support",
+                    "convert it with 'openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW'",
                     e);
         } catch (IOException | GeneralSecurityException e) {
             throw new UnusableKeyException(
-                    "has a key that the given password does not open", "give the file with the right one", e);
+                    "has a key that cannot be decrypted with the given password", "specify a file with the correct password", e);
         }
     }
 
@@ -148,8 +148,8 @@ final class PrivateKeys {
             }
         }
         throw new UnusableKeyException(
-                "has a private key that is damaged, or neither RSA nor of an elliptic curve",
-                "have a certificate made for one of these",
+                "has a private key that is damaged, or is neither an RSA nor an elliptic-curve key",
+                "use a certificate with one of these key types",
                 null);
     }
 }

@@ -61,12 +61,12 @@ final class ServerKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-        throw new UnsupportedOperationException("servers of mq have engines");
+        throw new UnsupportedOperationException("mq servers use SSLEngine, not sockets");
     }
 
     @Override
     public String[] getServerAliases(String keyType, Principal[] issuers) {
-        throw new UnsupportedOperationException("a certificate is chosen for a connection");
+        throw new UnsupportedOperationException("the certificate is selected per connection");
     }
 
     @Override

@@ -29,13 +29,13 @@ record SettingFile(Setting<Optional<Path>> setting, Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
-                throw bad("has more than %d MiB".formatted(BYTES_MAX >> 20), "give a file of certificates or keys");
+                throw bad("is larger than %d MiB".formatted(BYTES_MAX >> 20), "specify a certificate or key file");
             }
             return bytes;
         } catch (IOException e) {
             throw bad(
                     "cannot be read (%s)".formatted(e.getClass().getSimpleName()),
-                    "give a file that is there and that the user who runs the node may read",
+                    "specify an existing file that the node's operating system user can read",
                     e);
         }
     }

@@ -66,7 +66,7 @@ class PermissionTest {
         assertThat(exact.covers(Operation.PUBLISH, Kind.TOPIC, "orders2")).isFalse();
     }
 
-    /** A certificate may well be for a name with a star in it. */
+    /** The name in a certificate may contain an asterisk. */
     @Test
     void nameOfAUserIsNeverAPattern() {
         Permission own = Permission.parse("publish topic:%u").forUser("*");

@@ -4,7 +4,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 
-/** Hashes like those of {@link Passwords}, at bcrypt's lowest cost: making or checking one takes 1/64 of the time. */
+/** Creates hashes like {@link Passwords}, but at bcrypt's lowest cost, which is 64 times faster. */
 public final class TestPasswords {
 
     private TestPasswords() {}

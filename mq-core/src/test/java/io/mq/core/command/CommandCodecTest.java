@@ -146,7 +146,7 @@ class CommandCodecTest {
         });
     }
 
-    /** What one version writes, all later ones read: these bytes never change. */
+    /** These bytes must never change, because all later versions must read what an earlier version wrote. */
     @Test
     void layoutIsTheDocumentedOne() {
         assertBytes(
@@ -222,12 +222,12 @@ class CommandCodecTest {
         assertThat(Records.content(encoded(command))).isEqualTo(bytes(hex));
     }
 
-    /** Spaces are there for people. */
+    /** Parses hex digits, ignoring spaces. */
     private static byte[] bytes(String hex) {
         return HexFormat.of().parseHex(hex.replace(" ", ""));
     }
 
-    /** Builds that did not know {@code validate_compressed} wrote these. */
+    /** Versions that predate {@code validate_compressed} wrote these layouts. */
     @Test
     void topicCommandsInTheirFirstLayoutAreRead() {
         TopicConfig config = new TopicConfig(

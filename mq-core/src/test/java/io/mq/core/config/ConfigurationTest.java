@@ -32,7 +32,7 @@ class ConfigurationTest {
         return Settings.all().stream();
     }
 
-    /** Every setting but those that take any text, and see later what it is good for. */
+    /** Returns all settings except those that accept any text and are validated later. */
     private static Stream<Setting<?>> settingsWithBadValues() {
         Set<String> anyText = Set.of("path", "path or URL", "text", "key");
         return settings().filter(setting -> !anyText.contains(setting.type()));
@@ -72,7 +72,6 @@ class ConfigurationTest {
         assertThat(refusal(Map.of(setting.key(), " "))).hasMessageContaining(setting.key());
     }
 
-    /** Every numeric bound that is shown to people is the one that is enforced. */
     @ParameterizedTest
     @MethodSource("settings")
     void shownBoundsAreTheEnforcedOnes(Setting<?> setting) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings as people save and give them. */
+/** Tests the ways in which users write settings files and pass settings to the process. */
 class ProcessSourceTest {
 
     private static final Map<String, String> NOTHING = Map.of();
@@ -139,9 +139,9 @@ class ProcessSourceTest {
                 "mq.retention=7d|unknown key mq.retention, the nearest is mq.topic.retention",
                 "cluster.addr=x|the nearest is mq.cluster.addr",
                 "export MQ_ADDR=x|unknown key export",
-                "mq.config=x|mq.config=x cannot be set in the file that it names",
-                "mq.data-dir=/srv/mq # here|has a comment behind it",
-                "mq.data-dir=C:\\temp|has a character in it that cannot be seen",
+                "mq.config=x|mq.config=x cannot be set in a file whose location it determines",
+                "mq.data-dir=/srv/mq # here|has a trailing comment",
+                "mq.data-dir=C:\\temp|contains an invisible character",
                 "mq.storage.segment-bytes=64MB|MiB"
             })
     void mistakeInAFileIsNamedWithWhatWouldBeRight(String line, String complaint) {

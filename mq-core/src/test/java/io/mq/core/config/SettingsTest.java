@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingsTest {
 
-    /** Whoever adds a group of settings and forgets to name it in {@link Settings} learns it here. */
+    /** Fails if a new group of settings is not registered in {@link Settings}. */
     @Test
     void everySettingThatIsDeclaredIsOneOfAll() throws IllegalAccessException {
         List<Setting<?>> declared = new ArrayList<>();

@@ -77,7 +77,7 @@ class AssignmentTest {
         assertThat(Assignment.balance(List.of("a", "b"), 3, present)).isEqualTo(present);
     }
 
-    /** No assignment with these shares could leave more partitions where they are. */
+    /** Returns the minimum number of partitions that any balanced assignment must move. */
     private static int movesThatCannotBeAvoided(List<String> members, int partitions, Map<Integer, String> present) {
         int share = partitions / members.size();
         int largerShares = partitions % members.size();

@@ -301,7 +301,7 @@ class ConsumerGroupTest {
         assertThat(slow.subscriber.payloads()).hasSize(4);
     }
 
-    /** Who works for long on the only message there was has left nothing waiting. */
+    /** A member that spends a long time on the only message is not stalled, because no message is waiting. */
     @Test
     void timeWithoutAnythingToTakeDoesNotCount() {
         Member busy = new Member("g", "busy", 1);

@@ -44,7 +44,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A state machine without a journal, and subscriptions to it; time and executor are the test's. */
+/** A state machine without a journal, and its subscriptions. The test controls the clock and the executor. */
 final class DeliveryFixture {
 
     static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -69,7 +69,7 @@ final class DeliveryFixture {
         this(executor, 0);
     }
 
-    /** @param tailBytesMax how much of the newest messages is kept in memory */
+    /** @param tailBytesMax the size of the cache of the newest messages */
     DeliveryFixture(Executor executor, long tailBytesMax) {
         DataDirectory directory = DataDirectory.open(disk, Path.of("/mq"), () -> "n", NOW);
         try {
@@ -142,7 +142,7 @@ final class DeliveryFixture {
     }
 
     private CompletableFuture<Long> assign(String group, Topic topic, int partition, long after) {
-        // Not at once: the caller may hold a lock that a listener of the state waits for.
+        // Apply asynchronously, because the caller may hold a lock that a state listener needs.
         return CompletableFuture.supplyAsync(
                 () -> apply(new AssignPartitionCommand(group, topic.partition(partition), after)), context.executor());
     }
@@ -206,7 +206,9 @@ final class DeliveryFixture {
         apply(new AdvanceLogStartCommand(topic.partition(partition), start));
     }
 
-    /** Another node that takes itself for the home of all groups, and hears nothing of what happens in the logs. */
+    /**
+     * Simulates another node that still acts as the coordinator of all groups, and is not notified of state changes.
+     */
     Subscriptions formerHome() {
         return new Subscriptions(
                 new StateView(List.of(state)),
@@ -240,7 +242,7 @@ final class DeliveryFixture {
                 subscriber);
     }
 
-    /** Does this when a member is asked since when it is one, which is while it joins. */
+    /** Runs the action in the middle of a join, when the member's join time is read from the clock. */
     void whileJoining(Runnable action) {
         whenAskedForTheTime.set(action);
     }
@@ -249,12 +251,12 @@ final class DeliveryFixture {
         nanos.addAndGet(time.toNanos());
     }
 
-    /** Has the clock say this much more, or less, than before. */
+    /** Moves the wall clock forward or backward. */
     void turnClock(Duration by) {
         clockError = clockError.plus(by);
     }
 
-    /** How old messages were when they were delivered, in milliseconds. */
+    /** Returns the age of each message at delivery, in milliseconds. */
     List<Long> delays() {
         return delays;
     }

@@ -16,14 +16,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members come, go, get stuck and come back in any order, partitions are added, and the steps of all of them are mixed
- * at random: no partition ever has two owners, and each owner goes on where the group has committed.
+ * Randomly interleaves members that join, leave, stall and return with the addition of partitions. Checks that no
+ * partition ever has two owners, and that each owner resumes at the committed offset.
  */
 class GroupHandoverTest {
 
     private static final int STEPS = 400;
 
-    /** One random life of a group. */
+    /** One randomized scenario for a group. */
     private static final class Life {
 
         private final Random random;
@@ -40,7 +40,7 @@ class GroupHandoverTest {
             this.topic = fixture.create("t", 1 + random.nextInt(5));
         }
 
-        /** Who sends a partition, how far it has come, and what was committed when it sent its last message. */
+        /** A partition's owner, its last delivered offset, and the committed offset at the time of that delivery. */
         private record Tenure(Member owner, long lastOffset, long committedAtLast) {}
 
         private final class Member implements MessageSubscriber {
@@ -83,7 +83,7 @@ class GroupHandoverTest {
             }
         }
 
-        /** Those that have been cancelled and have not run since still count. */
+        /** The join may hit the member limit, because cancelled members count until their subscription next runs. */
         private Optional<Member> tryJoin(String id) {
             Member member = new Member();
             try {

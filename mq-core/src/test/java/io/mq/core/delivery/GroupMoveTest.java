@@ -10,7 +10,7 @@ import io.mq.core.message.Topic;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A group is moved to another offset while its members are at work. */
+/** Tests seeks while the group's members are consuming. */
 class GroupMoveTest {
 
     private final ManualExecutor executor = new ManualExecutor();

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A group whose home moves, or that has two for a while. */
+/** Tests a group whose coordinator changes, or that briefly has two coordinators. */
 class HomeChangeTest {
 
     private final ManualExecutor executor = new ManualExecutor();
@@ -28,7 +28,7 @@ class HomeChangeTest {
 
     private static final class Member implements Assignee {
 
-        /** The generation of each of its partitions. */
+        /** The generation of each assigned partition. */
         private final Map<Integer, Long> held = new HashMap<>();
 
         private BrokerException end;
@@ -126,7 +126,7 @@ class HomeChangeTest {
         Member stale = join(former, "a");
         Member present = join(home, "a");
 
-        assertThatThrownBy(() -> rejoin("a", stale)).hasMessageContaining("by another way");
+        assertThatThrownBy(() -> rejoin("a", stale)).hasMessageContaining("through another stream");
         executor.runAll();
         assertThat(present.end).isNull();
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/** Runs nothing until it is told to, so that a test chooses every interleaving. */
+/** Runs tasks only on request, so that a test controls every interleaving. */
 final class ManualExecutor implements Executor {
 
     private final List<Runnable> tasks = new ArrayList<>();
@@ -19,17 +19,17 @@ final class ManualExecutor implements Executor {
         return tasks.isEmpty();
     }
 
-    /** Runs the task that came first. */
+    /** Runs the oldest task. */
     void runOne() {
         tasks.remove(0).run();
     }
 
-    /** Runs any of the tasks that wait. */
+    /** Runs a random pending task. */
     void runAny(RandomGenerator random) {
         tasks.remove(random.nextInt(tasks.size())).run();
     }
 
-    /** Runs all tasks and those that they lead to. */
+    /** Runs all tasks, including the tasks that they submit. */
     void runAll() {
         while (!isIdle()) {
             runOne();

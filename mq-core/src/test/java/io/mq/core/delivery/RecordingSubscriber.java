@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A subscriber with so much credit, which remembers what it gets and whether the contract was kept. */
+/** A subscriber with limited credit that records its deliveries and any violations of the subscriber contract. */
 public final class RecordingSubscriber implements MessageSubscriber {
 
     private final AtomicInteger credit;
@@ -28,7 +28,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
         return new RecordingSubscriber(Integer.MAX_VALUE);
     }
 
-    /** Says which thread serves its socket. */
+    /** Sets the executor that serves the subscriber's socket. */
     RecordingSubscriber on(Executor itsSocket) {
         socket = itsSocket;
         return this;
@@ -39,7 +39,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
         return Optional.ofNullable(socket);
     }
 
-    /** Lets so many more messages come; the subscription must be resumed. */
+    /** Adds credit. The caller must then resume the subscription. */
     public void grant(int more) {
         credit.addAndGet(more);
     }
@@ -96,12 +96,12 @@ public final class RecordingSubscriber implements MessageSubscriber {
                 .toString();
     }
 
-    /** Why no more messages follow; null while they do. */
+    /** Returns the reason why the subscription ended, or null if it is still active. */
     public BrokerException end() {
         return end;
     }
 
-    /** What was done to this subscriber against its contract. */
+    /** Returns the recorded violations of the subscriber contract. */
     public List<String> breaches() {
         return breaches;
     }

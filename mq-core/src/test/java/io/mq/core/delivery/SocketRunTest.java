@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is in memory is sent by the thread of the subscriber's socket; everything else is the pool's. */
+/** The subscriber's socket thread sends cached messages. The delivery pool does all other work. */
 class SocketRunTest {
 
     private static final int TAIL_BYTES_MAX = 100_000;

@@ -20,14 +20,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Messages arrive, subscribers become ready and runs come to their end on threads of their own, all at once. */
+/** Races appends, readiness changes and the ends of delivery runs on separate threads. */
 @Tag("slow")
 class SubscriptionRaceTest {
 
     private static final int MESSAGES = 2000;
     private static final int SUBSCRIBERS = 4;
 
-    /** A few of the messages. */
+    /** The tail cache holds only a few of the messages. */
     private static final int TAIL_BYTES_MAX = 20_000;
 
     private static final int PING_PONGS = 20_000;
@@ -52,7 +52,7 @@ class SubscriptionRaceTest {
         }
     }
 
-    /** Some of the subscribers have a socket; some of what they are sent is still in memory. */
+    /** Only some subscribers have a socket thread, and only some messages are still cached. */
     @Test
     void noWakeUpIsLostBetweenGrowthAndReadiness() {
         Seeds.forEach(8, random -> {
@@ -91,7 +91,7 @@ class SubscriptionRaceTest {
         });
     }
 
-    /** Takes up to so long to say that it is ready, which is just before the reader looks whether there is more. */
+    /** Delays its readiness check by a random time. The reader looks for more messages right after that check. */
     private static final class HesitantSubscriber implements MessageSubscriber {
 
         private static final int SPINS_MAX = 400;
@@ -124,7 +124,7 @@ class SubscriptionRaceTest {
         }
     }
 
-    /** Each message is published as soon as the one before was delivered, so that a lost wake-up is the last of all. */
+    /** Each message is published only after the previous one is delivered, so no later wake-up can hide a lost one. */
     @Test
     void growthIsNoticedWheneverItComesWhileAReaderReachesTheEnd() {
         Seeds.forEach(1, random -> {
@@ -146,7 +146,7 @@ class SubscriptionRaceTest {
         });
     }
 
-    /** Runs both as nearly at once as two threads can. */
+    /** Runs both tasks on two threads, as close to simultaneously as possible. */
     private static void atOnce(Runnable first, Runnable second) {
         AtomicInteger ready = new AtomicInteger();
         CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {

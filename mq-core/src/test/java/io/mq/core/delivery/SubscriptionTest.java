@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One reader without a group, its runs one after the other. */
+/** Tests a single reader without a group, whose delivery runs execute sequentially. */
 class SubscriptionTest {
 
     private final ManualExecutor executor = new ManualExecutor();
@@ -91,7 +91,7 @@ class SubscriptionTest {
         assertThat(slow.deliveries()).extracting(Delivery::partition).containsExactly(0, 1, 2, 0, 1, 2);
     }
 
-    /** Becomes ready, and says so, in the middle of the run that has found it not to be. */
+    /** Becomes ready and resumes its subscription during the delivery run that found it not ready. */
     private static final class ReadyTooLate implements MessageSubscriber {
 
         private final AtomicReference<Subscription> subscription = new AtomicReference<>();
@@ -277,7 +277,7 @@ class SubscriptionTest {
         assertThat(other.subscriptions().count()).isZero();
     }
 
-    /** A run that is under way when the files of its topic go must come to its end. */
+    /** A delivery run must terminate if its topic's files are deleted while it is in progress. */
     @Test
     void readerWhoseLogIsDeletedInTheMiddleOfARunStops() throws Exception {
         fixture.publish(topic, 0, "x".repeat(60_000));
@@ -392,7 +392,7 @@ class SubscriptionTest {
         }
     }
 
-    /** An edge's call may be gone before the edge has said so. */
+    /** A call may be closed before the protocol layer has cancelled its subscription. */
     @Test
     void subscriberThatThrowsIsGoneAndLeavesNothingBehind() {
         publish("a");

@@ -120,7 +120,7 @@ class FilterTest {
                 "a NOT 1 | 7 | BETWEEN",
                 "a LIKE 'b!' ESCAPE '!' | 8 | escape",
                 "a LIKE 'b' ESCAPE '' | 19 | one character",
-                "a = 9223372036854775808 | 5 | 64 bits"
+                "a = 9223372036854775808 | 5 | 64-bit"
             })
     void errorsAreToldWithTheirPlace(String filter, String position, String words) {
         assertThatThrownBy(() -> Filter.parse(filter))

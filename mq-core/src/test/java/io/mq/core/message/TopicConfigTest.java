@@ -53,7 +53,7 @@ class TopicConfigTest {
         assertThat(retention(TopicConfig.FOREVER).retention()).hasValue(TopicConfig.FOREVER);
     }
 
-    /** The journal keeps milliseconds: a config that knew more would be another one after a restart. */
+    /** The journal stores milliseconds, so a more precise value would change after a restart. */
     @Test
     void retentionIsKeptInWholeMilliseconds() {
         assertThat(retention(Duration.ofNanos(1_500_000))).isEqualTo(retention(Duration.ofMillis(1)));

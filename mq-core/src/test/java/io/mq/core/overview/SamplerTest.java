@@ -188,7 +188,7 @@ class SamplerTest {
         assertThat(attention.concerns())
                 .extracting(concern -> concern.text().get())
                 .containsExactly(
-                        "Group 'c' is 3 hours behind (1,200 messages), and nobody reads.",
-                        "Group 'b' is 1 minute behind (1 message), and nobody reads.");
+                        "Group 'c' is 3 hours behind (1,200 messages), and has no active consumers.",
+                        "Group 'b' is 1 minute behind (1 message), and has no active consumers.");
     }
 }

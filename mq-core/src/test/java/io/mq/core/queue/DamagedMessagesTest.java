@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A flipped bit under a queue group or among scheduled messages. */
+/** Tests the effect of a flipped bit in queued or scheduled messages. */
 @Tag("slow")
 class DamagedMessagesTest extends QueueFixture {
     private static final Due IN_A_MINUTE = new Due.After(Duration.ofMinutes(1));
@@ -73,7 +73,10 @@ class DamagedMessagesTest extends QueueFixture {
                 .join();
     }
 
-    /** @param shift from the payload to the flipped byte: in the payload, in the header's offset, in its length */
+    /**
+     * @param shift the position of the flipped byte relative to the payload. The values hit the payload, and the offset
+     * and length fields of the batch header.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, -70, -85})
     void soundMessagesFlowAndTheDamagedOneIsNamedAndCanBeSkipped(int shift) throws IOException {

@@ -139,7 +139,7 @@ class DeadLettersTest extends QueueFixture {
         outliveRetention();
 
         edit("right");
-        // Else the record would be found among those that were read lately.
+        // Restart to clear the cache of recently read records.
         fixture.restart();
 
         assertListed(DeliveryState.PARKED, "right", "wrong");
@@ -233,7 +233,7 @@ class DeadLettersTest extends QueueFixture {
                 .join();
     }
 
-    /** A resume makes each partition look at its clock. */
+    /** Resumes the redrive after each step, because that makes each partition check its clock. */
     private long redrivenAfterTenths(int tenthsOfSeconds) {
         for (int i = 0; i < tenthsOfSeconds; i++) {
             fixture.passTime(Duration.ofMillis(100));
@@ -296,7 +296,7 @@ class DeadLettersTest extends QueueFixture {
 
         assertThat(receive(5)).extracting(leased -> leased.message().record()).containsExactly(record("again"));
         assertThat(figures().count(DeliveryState.DEAD)).isZero();
-        assertThat(explain(1).text()).contains("not kept any more");
+        assertThat(explain(1).text()).contains("no longer retained");
     }
 
     @Test

@@ -43,15 +43,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Taking a few messages of a batch costs neither an object for each of its records nor the whole batch each time. */
+/** Leasing a few messages from a batch must not allocate an object per record, or read the whole batch each time. */
 @Tag("slow")
 class LargeBatchesTest extends QueueFixture {
-    /** Just under 1 MiB. An object for each takes 6 MB. */
+    /** The batch is just under 1 MiB. One object per record would take 6 MB. */
     private static final int COUNT = 100_000;
 
     private static final int STEPS = 40;
 
-    /** Reading the batch in each step takes 40 MiB. */
+    /** Reading the batch in each step would allocate 40 MiB. */
     private static final long ALLOCATED_BYTES_MAX = 24 << 20;
 
     private void publish(int partition, Compression compression, int count, IntFunction<Record> records) {
@@ -71,7 +71,7 @@ class LargeBatchesTest extends QueueFixture {
         return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 
-    /** @param first is not counted: it has the batch read */
+    /** @param first a warm-up step that loads the batch and is not measured */
     private static long allocatedBy(Runnable first, Runnable work) {
         first.run();
         Map<Long, Long> before = allocated();

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Many queue groups on a topic of many partitions. */
+/** Tests many queue groups on a topic with many partitions. */
 class ManyQueuesTest extends QueueFixture {
     private static final String WIDE = "wide";
     private static final int PARTITIONS = 40;

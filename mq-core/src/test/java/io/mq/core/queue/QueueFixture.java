@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole broker whose clock stands still, with a topic of one partition and a queue group. */
+/** A complete broker with a manual clock, a single-partition topic and a queue group. */
 abstract class QueueFixture {
     static final String TOPIC = "jobs";
     static final String GROUP = "workers";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What queues keep when retention comes, the disk is full or their dead letters are deleted. */
+/** Tests which messages queues keep when retention runs, the disk is full or their dead letters are deleted. */
 @Tag("slow")
 class QueueRetentionTest extends QueueFixture {
     private static final String LETTERS = TOPIC + ".dlq";
@@ -57,7 +57,7 @@ class QueueRetentionTest extends QueueFixture {
         return fixture.broker().groups().configurer().alter(group, change, List.of(topics));
     }
 
-    /** Returns after a whole pass of retention has begun and ended at the later time. */
+    /** Advances the clock and waits until a complete retention pass has run at the new time. */
     private void passRetention() {
         fixture.create("witness", 1);
         for (int pass = 0; pass < 2; pass++) {
@@ -67,7 +67,7 @@ class QueueRetentionTest extends QueueFixture {
         }
     }
 
-    /** Has retention take all of the topic and none of its dead letters. */
+    /** Makes retention delete all of the topic's messages, but none of its dead letters. */
     private void leaveOnlyTheLetters() {
         fixture.broker()
                 .topics()
@@ -167,7 +167,7 @@ class QueueRetentionTest extends QueueFixture {
         assertRefused(fixture.broker().topics().delete(LETTERS), Reason.REDRIVE_UNFINISHED);
         passRetention();
 
-        // A redrive does not make up for a leap of the clock in which it has had no turn.
+        // Advance in steps, because a redrive does not catch up on a clock jump during which it did not run.
         await().until(() -> {
             fixture.passTime(Duration.ofSeconds(1));
             return redrive(RedriveRequest.Action.SHOW).remaining() == 0;

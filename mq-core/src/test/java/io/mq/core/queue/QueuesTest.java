@@ -161,8 +161,8 @@ class QueuesTest extends QueueFixture {
         assertThat(fixture.broker().groups().describe(GROUP).problems())
                 .singleElement()
                 .asString()
-                .contains("brake");
-        assertThat(explain(400).text()).contains("brake");
+                .contains("circuit breaker");
+        assertThat(explain(400).text()).contains("circuit breaker");
         settle(trial, Action.ACK);
         List<LeasedMessage> second = receive(100);
         assertThat(second).hasSize(1);
@@ -178,7 +178,7 @@ class QueuesTest extends QueueFixture {
         IntStream.range(0, 5).forEach(i -> settle(receive(20), Action.REJECT));
         fixture.restart();
 
-        assertThat(figures().pauses()).singleElement().asString().contains("brake");
+        assertThat(figures().pauses()).singleElement().asString().contains("circuit breaker");
         assertThat(receive(20)).hasSize(1);
     }
 
@@ -221,7 +221,7 @@ class QueuesTest extends QueueFixture {
 
         assertThat(texts(receive(10))).containsExactly("m5");
         await().untilAsserted(() ->
-                assertThat(figures().pauses()).singleElement().asString().contains("wait behind"));
+                assertThat(figures().pauses()).singleElement().asString().contains("are blocked by"));
         assertThat(figures().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
         assertThat(explain(3).behindOffset()).hasValue(0);
         assertThat(explain(14_999).behindOffset()).hasValue(0);
@@ -274,7 +274,7 @@ class QueuesTest extends QueueFixture {
         fixture.broker().groups().commit(GROUP, TOPIC, 0, 2, "").join();
         assertThat(explain(1).state()).isEqualTo(DeliveryState.DONE);
         assertThat(explain(2).text()).contains("no member");
-        assertThatThrownBy(() -> receive(1)).hasMessageContaining("reads its topics as logs");
+        assertThatThrownBy(() -> receive(1)).hasMessageContaining("is a log group");
 
         fixture.broker()
                 .groups()
@@ -313,7 +313,7 @@ class QueuesTest extends QueueFixture {
         publish(record("k", "parked"), record("k", "blocked"), record("unread"));
         settle(receive(1), Action.PARK);
 
-        // The second time, the copies are old as well.
+        // In the second iteration, the copies are also older than the retention.
         for (int weeks = 0; weeks < 2; weeks++) {
             long end = fixture.publish(TOPIC, "unread").offset() + 1;
             fixture.passTime(Duration.ofDays(8));

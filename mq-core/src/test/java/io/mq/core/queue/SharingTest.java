@@ -13,12 +13,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How a partition's messages are split among streams that all have room. */
+/** Tests how a partition's messages are split among streams that all have credit. */
 class SharingTest extends QueueFixture {
     private static final int WORKERS = 20;
     private static final int PREFETCH = 500;
 
-    /** Settles nothing. */
+    /** A worker that never settles its messages. */
     private static final class Holder implements Worker {
         final List<Integer> parcels = new CopyOnWriteArrayList<>();
 
@@ -45,7 +45,7 @@ class SharingTest extends QueueFixture {
         WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty());
         workers.forEach(worker ->
                 queues().join(request, OptionalInt.of(PREFETCH), worker).join());
-        // The dispatcher takes members in on its own thread, in order, so this one's answer comes after all are there.
+        // The dispatcher adds members in order on its own thread, so this call returns after all workers have joined.
         assertThat(receive(1)).isEmpty();
         return workers;
     }

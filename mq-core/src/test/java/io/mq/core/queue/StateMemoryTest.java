@@ -29,7 +29,7 @@ class StateMemoryTest extends QueueFixture {
     private static final int SETTING = 512 << 10;
     private static final int LIMIT = SETTING + SETTING / 2;
 
-    /** For a dozen steps of the queues' upkeep, each with a write to the journal. */
+    /** Allows for a dozen steps of queue maintenance, each of which writes to the journal. */
     private static final Duration MANY_STEPS = Duration.ofMinutes(1);
 
     @BeforeEach
@@ -55,7 +55,9 @@ class StateMemoryTest extends QueueFixture {
                 .allMatch(result -> result.state().isPresent());
     }
 
-    /** One receive gets fewer while reading ahead has claimed part of the memory. */
+    /**
+     * Receives repeatedly, because one call returns fewer messages while read-ahead has reserved part of the memory.
+     */
     private List<LeasedMessage> receiveExactly(int count) {
         List<LeasedMessage> leased = new ArrayList<>();
         await().until(() -> {
@@ -91,7 +93,7 @@ class StateMemoryTest extends QueueFixture {
             settle(each.group, each.messages, action, StateMemoryTest::longReason);
             assertThat(stateBytes(groups)).isLessThanOrEqualTo(LIMIT);
         });
-        // Dead letters are written by now, too.
+        // This also waits until the dead letters are written.
         await().until(() -> fixture.broker().memory().account(Share.BACKGROUND).used() == 0);
         assertThat(stateBytes(groups)).isBetween(SETTING * 9L / 10, (long) LIMIT);
     }
@@ -153,12 +155,12 @@ class StateMemoryTest extends QueueFixture {
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         Due later = new Due.After(Duration.ofSeconds(30));
         publish(later, IntStream.range(0, 120_000).mapToObj(i -> record("")).toList());
-        // Due times count as well until the queues' upkeep has stored them.
+        // Due times also count until queue maintenance has written them to disk.
         await().untilAsserted(
                         () -> assertThat(account.used()).isGreaterThan(32 << 10).isLessThan(64 << 10));
 
         assertThatThrownBy(() -> publish(later, List.of(record("m"))))
-                .hasMessageContaining("scheduled messages may take half of it");
+                .hasMessageContaining("scheduled messages may use half of the share");
         publish(record("now"));
     }
 
@@ -188,7 +190,7 @@ class StateMemoryTest extends QueueFixture {
                 .untilAsserted(() -> assertThat(figures().pauses())
                         .singleElement()
                         .asString()
-                        .contains("wait behind others of their keys", "settle the leased messages"));
+                        .contains("are blocked by earlier messages with the same key", "settle the leased messages"));
         assertThat(figures().pausedPartitions()).isOne();
         assertThat(explain(12_000).text()).contains(figures().pauses().get(0));
         assertThat(fixture.broker().groups().describe(GROUP).problems())

@@ -22,7 +22,7 @@ class GroupAccessTest extends SessionFixture {
 
     private Session operator;
 
-    /** May do everything with groups, and consume "news". */
+    /** This user has all group permissions, and may consume "news". */
     private Session kim;
 
     @BeforeEach

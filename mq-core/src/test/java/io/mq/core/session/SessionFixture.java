@@ -32,7 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker that requires sign-in, with the topics "news" and "payroll". Users come with tokens, which need no bcrypt. */
+/**
+ * A broker that requires authentication, with the topics "news" and "payroll". Users authenticate with tokens, which
+ * avoids the cost of bcrypt.
+ */
 abstract class SessionFixture {
 
     volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -75,7 +78,10 @@ abstract class SessionFixture {
                 .join();
     }
 
-    /** A user whose password another node has checked. The fixture takes any chain of certificates for a node's. */
+    /**
+     * Returns the session of a user whom another node has authenticated. The fixture accepts any certificate chain as a
+     * node's.
+     */
     Session forwarded(String name) {
         String header = PassedOn.encode(new Identity.Known(name), "192.0.2.1");
         return sessions.signIn(
@@ -103,7 +109,7 @@ abstract class SessionFixture {
         fixture.broker().accessEntries().put(entry, Expected.ANYTHING).join();
     }
 
-    /** Of a worker in the queue group "w". */
+    /** Returns the request of a worker in the queue group "w". */
     static WorkRequest work(String topic) {
         return new WorkRequest(topic, "w", "worker", "test", Optional.of(Duration.ofHours(1)));
     }

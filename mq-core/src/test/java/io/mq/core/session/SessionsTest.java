@@ -81,7 +81,7 @@ class SessionsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<Audit.Event> events = new CopyOnWriteArrayList<>();
 
-    /** Is run once, between the hashing of a new password and its command. */
+    /** Runs once, after a new password is hashed and before its command is submitted. */
     private final AtomicReference<Runnable> afterHashing = new AtomicReference<>(() -> {});
 
     private BrokerFixture fixture;
@@ -199,9 +199,9 @@ class SessionsTest {
         Session alice = signIn(basic("alice", "secret"));
         assertThat(alice.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
         assertThatThrownBy(() -> alice.describeTopic("other"))
-                .hasMessage("'alice' may not describe topic 'other'; whoever administers this cluster can allow it");
+                .hasMessage("'alice' may not describe topic 'other'; ask an administrator for permission");
         assertThatThrownBy(() -> alice.describeTopic("none"))
-                .hasMessage("'alice' may not describe topic 'none'; whoever administers this cluster can allow it");
+                .hasMessage("'alice' may not describe topic 'none'; ask an administrator for permission");
     }
 
     @Test
@@ -359,7 +359,7 @@ class SessionsTest {
         assertThatThrownBy(alice::requireRoomToPublish)
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.retryAfter()).contains(Duration.ofSeconds(2)))
-                .hasMessageContaining("quota of 10 messages each second");
+                .hasMessageContaining("quota of 10 messages per second");
         assertThat(alice.consumePauseNanos()).isZero();
         nanos.addAndGet(Duration.ofSeconds(2).toNanos());
         assertThat(alice.publishPauseNanos()).isZero();
@@ -421,7 +421,7 @@ class SessionsTest {
         AccessAdministration access = signIn(basic("alice", "secret")).access();
 
         assertThatThrownBy(() -> access.setQuota(new Quota(Subject.role("r"), Map.of(Bound.CONSUME_MESSAGES, 0L))))
-                .hasMessage("consumeMessages must be at least 1, found 0; leave it out for no bound");
+                .hasMessage("consumeMessages must be at least 1, found 0; omit it for no limit");
     }
 
     @Test
@@ -689,7 +689,7 @@ class SessionsTest {
         sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
         put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
 
-        assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a user with a password");
+        assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a local user with a password");
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
         Session bob = signIn("Bearer bob");
         assertThat(bob.grant().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
@@ -730,7 +730,7 @@ class SessionsTest {
         assertThat(signIn("Bearer " + name).topics()).hasSize(2);
     }
 
-    /** Takes a token for a name, and knows names in any case. */
+    /** Accepts any token as a user name. User names given with a password are case-insensitive. */
     private static class TrustingUsers implements OtherUsers {
         @Override
         public Optional<Identity> find(String user, char[] password) {

@@ -50,22 +50,25 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 
-/** A seeded mixture of all commands, sensible ones and such as are refused. Each run makes new ones: batches are stamped. */
+/**
+ * A seeded mix of all commands, both valid and invalid. Each run creates new commands, because applying a command
+ * modifies its batch.
+ */
 final class CommandMix {
 
     private static final int SEGMENT_BYTES = 1500;
 
-    /** Topics that are there from the beginning, so that most commands have something to work on. */
+    /** The number of topics created first, so that most commands refer to an existing topic. */
     private static final int FIRST_TOPICS = 3;
 
     private static final int PARTITIONS = 2;
 
     private static final int PRODUCERS = 3;
 
-    /** Ids of topics' keys. */
+    /** The number of distinct topic key ids. */
     private static final int KEYS = 4;
 
-    /** The state neither seals nor opens anything. */
+    /** A no-op cipher is enough, because the state machine neither encrypts nor decrypts. */
     private static final BatchCipher UNCHANGED = new BatchCipher() {
         @Override
         public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
@@ -80,16 +83,16 @@ final class CommandMix {
 
     private final Random random;
 
-    /** Whether a shard refuses what is not sealed. */
+    /** Whether the shard rejects unencrypted batches. */
     private boolean isSealing;
 
-    /** An upper bound of the ids that have been given. */
+    /** An upper bound on the topic ids assigned so far. */
     private int topics = FIRST_TOPICS;
 
-    /** Lives that each producer has had, at the least: some of its batches come from an earlier one. */
+    /** A lower bound on each producer's epoch, so some batches carry an outdated epoch. */
     private final int[] epochs = new int[PRODUCERS + 1];
 
-    /** What each producer would send next, if nothing was refused. */
+    /** The next sequence number of each producer, assuming that no batch was rejected. */
     private final Map<ProducerSequences.Key, Integer> nextSequences = new HashMap<>();
 
     private CommandMix(long seed) {
@@ -166,7 +169,7 @@ final class CommandMix {
             int id = random.nextInt(KEYS);
             return new AddTopicKeyCommand(new TopicKey(1 + id % 2, id, random.nextInt(2), new byte[] {(byte) id}));
         } else if (dice < 49) {
-            // What follows has to be sealed, so it comes late or not at all.
+            // Enable encryption late or never, because all later batches must be encrypted.
             isSealing |= random.nextInt(6) == 0;
             return isSealing ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BarrierCommand();
         } else if (dice < 50) {
@@ -218,7 +221,7 @@ final class CommandMix {
         if (random.nextInt(8) != 0 != isSealing) {
             return new AppendCommand(partition, batch);
         }
-        // The topics that are there from the beginning have keys of these ids.
+        // The initial topics have keys with these ids.
         int id = (partition.topicId() - 1) % 2 + 2 * random.nextInt(KEYS / 2);
         return new AppendCommand(
                 partition, SealedBatch.seal(batch, partition.topicId(), partition.partition(), id, UNCHANGED));

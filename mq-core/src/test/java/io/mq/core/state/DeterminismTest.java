@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same commands give the same answers, an equal state and byte-identical segments, however they are applied. */
+/** The same commands produce the same results, equal state and byte-identical segments, however they are applied. */
 class DeterminismTest {
 
     private static final int SEEDS = 40;
@@ -147,7 +147,7 @@ class DeterminismTest {
         }
     }
 
-    /** What a node does before it takes another one's checkpoint. */
+    /** A node discards its state before it installs a snapshot from another node. */
     @Test
     void discardedStateIsAsGoodAsNew() {
         Seeds.forEach(SEEDS, random -> {

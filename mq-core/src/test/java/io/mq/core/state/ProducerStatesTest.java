@@ -31,26 +31,26 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Producers are remembered as by one who looks through all of them each time, and without looking through all of them. */
+/** Checks that producer state matches a naive model that scans all producers, without the cost of such scans. */
 class ProducerStatesTest {
 
     private static final int PRODUCERS = 6;
     private static final int TOPICS = 3;
     private static final int PARTITIONS = 3;
 
-    /** Before and after 1970, at the edges of the minutes by which producers are kept, and between them. */
+    /** Times before and after 1970, on and between the boundaries of the one-minute buckets that index producers. */
     private static final List<Instant> TIMES = LongStream.of(
                     -120_001, -120_000, -60_001, -60_000, -1, 0, 1, 59_999, 60_000, 60_001, 90_000, 119_999, 120_000)
             .mapToObj(Instant::ofEpochMilli)
             .toList();
 
-    /** So many that to look at each of them for each of them takes minutes; what is done here takes well below a second. */
+    /** With this many producers, a quadratic algorithm takes minutes. The test should take well under a second. */
     private static final int MANY = 200_000;
 
-    /** Of the processor's time, so that a busy machine does not count. */
+    /** The limit is on CPU time, so that load on the machine does not affect the test. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** Looks through all of them each time. */
+    /** The reference model, which scans all producers for each operation. */
     private static final class NaiveProducers {
         private final Map<Long, ProducerState> producers = new HashMap<>();
         private final Map<ProducerSequences.Key, ProducerSequences> sequences = new HashMap<>();
@@ -159,7 +159,7 @@ class ProducerStatesTest {
         }
     }
 
-    /** What is found, and what a checkpoint has of it. */
+    /** Compares both the live state and its checkpoint with the model. */
     private void assertAgrees() throws IOException {
         assertThat(found.byId()).isEqualTo(expected.producers);
         assertThat(found.sequences()).isEqualTo(expected.sequences);

@@ -28,7 +28,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What producers that count their batches are promised. */
+/** Tests the guarantees for idempotent producers. */
 class ProducerTest {
 
     private static final long ID = -42;

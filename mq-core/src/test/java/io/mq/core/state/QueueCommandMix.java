@@ -36,14 +36,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/** Seeded commands about queues and schedules, with so few ids and offsets that they often meet. */
+/** Seeded queue and scheduling commands, with so few ids and offsets that they often collide. */
 public final class QueueCommandMix {
     private static final RetryPolicy RETRIES = new RetryPolicy(
             2, Duration.ofSeconds(1), Duration.ofSeconds(9), RetryPolicy.AfterLastAttempt.DEAD_LETTER, 2);
 
     private QueueCommandMix() {}
 
-    /** One of each. */
+    /** Returns one command of each kind. */
     public static List<Command<?>> of(Random random, QueueId queue, long now) {
         PartitionId partition = queue.partition();
         PartitionId side = partition.side(Lane.HOUR);

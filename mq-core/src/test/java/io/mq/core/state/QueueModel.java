@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The states of a queue's messages as the manual has them, without a thought for speed. */
+/** A simple, unoptimized model of the message states that the manual specifies for a queue. */
 final class QueueModel {
     private final RetryPolicy retries;
     private final List<Message> messages = new ArrayList<>();
@@ -22,14 +22,14 @@ final class QueueModel {
         long key;
         long expiresAt;
 
-        /** READY stands for blocked, too. */
+        /** Blocked messages are also represented as READY. */
         DeliveryState state = DeliveryState.READY;
 
         long until;
         int attempts;
         boolean hasFailedForGood;
 
-        /** The newest; 0 once it was settled. */
+        /** The id of the latest lease, or 0 once that lease is settled. */
         long leaseId;
     }
 
@@ -109,7 +109,7 @@ final class QueueModel {
         }
     }
 
-    /** Fails where the message was settled, is out already, or overtakes one of its key. */
+    /** Fails if the message is settled, is already leased, or overtakes an earlier message with its key. */
     void leased(int offset, Want want, long now) {
         Message message = messages.get(offset);
         assertThat(message.state)
@@ -130,7 +130,7 @@ final class QueueModel {
         message.until = now + want.lease().millis();
     }
 
-    /** Answers whether the verdict applies. */
+    /** Returns whether the settlement applies. */
     boolean settle(Verdict verdict, long now) {
         int offset = (int) verdict.offset();
         Message message = messages.get(offset);

@@ -53,15 +53,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random verbs, expiries, power cuts and changes of leader against a {@link QueueModel}. A second replica follows the log by itself and
- * takes over at times, with a clock of its own; commands of a former leader come late, or twice.
+ * Checks random settlements, expiries, power failures and leader changes against a {@link QueueModel}. A second replica
+ * with its own clock follows the log and sometimes becomes the leader. Commands from a former leader arrive late or
+ * twice.
  */
 @Tag("slow")
 class QueueModelTest {
     private static final int SEEDS = 1000;
     private static final int STEPS = 120;
 
-    /** So that the messages lie in two pages of the backlog. */
+    /** This first offset makes the messages span two pages of the backlog. */
     private static final int FIRST = 1010;
 
     private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
@@ -199,7 +200,7 @@ class QueueModelTest {
         }
 
         private List<Verdict> lease(int messagesMax, int held) {
-            // Whoever proposes may not have seen what another has had admitted.
+            // A leader may not have seen the messages that another leader has admitted.
             int from = Math.max(0, model.size() - random.nextInt(3));
             Admission admission = new Admission(
                     FIRST + from, FIRST + published.size(), List.copyOf(published.subList(from, published.size())));
@@ -278,7 +279,7 @@ class QueueModelTest {
             model.redrive();
         }
 
-        /** The checkpoint goes the way that it would to another node. */
+        /** Encodes and decodes the checkpoint like a snapshot that is sent to another node. */
         private void cutPower() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             StateImageCodec.encode(leader.store.load(), new DataOutputStream(bytes));

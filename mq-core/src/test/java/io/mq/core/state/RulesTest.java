@@ -24,13 +24,13 @@ class RulesTest {
     void commandWithoutARuleIsNamedAtTheStart() {
         assertThatIllegalStateException()
                 .isThrownBy(rules::requireComplete)
-                .withMessage("no part of the state has a rule for AppendCommand");
+                .withMessage("no part of the state has a handler for AppendCommand");
     }
 
     @Test
     void secondRuleForACommandIsRefused() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> rules.on(DeleteGroupCommand.class, command -> true))
-                .withMessage("two parts of the state have a rule for DeleteGroupCommand");
+                .withMessage("two parts of the state have a handler for DeleteGroupCommand");
     }
 }

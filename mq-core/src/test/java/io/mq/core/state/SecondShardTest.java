@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The second of three shards. */
+/** Tests the state of the second of three shards. */
 class SecondShardTest {
 
     private static final Instant NOW = Instant.ofEpochMilli(1_000);
@@ -134,7 +134,7 @@ class SecondShardTest {
         assertThat(fixture.state().catalog().find("orders")).hasValue(anew);
     }
 
-    /** Whoever has heard of the old one last must not take the new one's messages with it. */
+    /** A late command about the deleted topic must not delete the messages of the recreated topic. */
     @Test
     void oldNewsOfATopicThatWasMadeAnewChangeNothing() {
         Topic anew = put(topic(8, "orders", 4));

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is put in and taken out, the ways to find it agree; a plain map says what there should be. */
+/** Checks that all lookups agree with a plain map after any sequence of insertions and removals. */
 class SequenceMapTest {
 
     private static final int PRODUCERS = 5;
@@ -51,7 +51,7 @@ class SequenceMapTest {
         }
     }
 
-    /** Each key that goes is told. */
+    /** Checks that the removal reports each removed key. */
     private void assertRemoved(
             Predicate<ProducerSequences.Key> goes, Consumer<Consumer<ProducerSequences.Key>> removal) {
         Set<ProducerSequences.Key> told = new HashSet<>();

@@ -191,7 +191,7 @@ class ShardStateTest {
         return partition;
     }
 
-    /** Whichever node it comes through: two of them may take themselves for the group's home. */
+    /** The state machine must enforce this, because two nodes may both act as the group's coordinator. */
     @Test
     void whoeverHasLostAPartitionCommitsNothingMore() {
         PartitionId partition = partitionWithMessages(5);
@@ -216,7 +216,7 @@ class ShardStateTest {
                 .hasValue(1L);
     }
 
-    /** While a cluster is upgraded, nodes count generations in memory; none of those numbers comes again. */
+    /** During a cluster upgrade, nodes count generations in memory. Those numbers must never be reused. */
     @Test
     void generationsGoOnBehindThoseThatANodeHasCounted() {
         PartitionId partition = partitionWithMessages(1);

@@ -50,7 +50,7 @@ public final class StateFixture {
         return restore(new SimulatedDisk(), StateImage.EMPTY);
     }
 
-    /** The state of another shard than that of the catalog. */
+    /** Creates the state of a shard other than the catalog shard. */
     static StateFixture ofShard(int shard) throws IOException {
         return restore(new SimulatedDisk(), StateImage.EMPTY, shard);
     }
@@ -77,7 +77,7 @@ public final class StateFixture {
         return state;
     }
 
-    /** Of the last command. */
+    /** Returns the position of the last command. */
     LogPosition position() {
         return LogPosition.of(index);
     }
@@ -93,7 +93,7 @@ public final class StateFixture {
         return answer;
     }
 
-    /** What a client of this command is told, refusals included; texts can be compared. */
+    /** Applies the command and returns its result or rejection as a string for comparison. */
     String answer(Command<?> command) {
         try {
             return String.valueOf(apply(command));
@@ -102,7 +102,7 @@ public final class StateFixture {
         }
     }
 
-    /** The command as a replay would read it from the journal. */
+    /** Returns the command as a replay would read it from the journal. */
     static Command<?> journaled(Command<?> command) {
         ByteBuffer bytes = ByteBuffer.allocate(CommandCodec.sizeOf(command)).order(ByteOrder.LITTLE_ENDIAN);
         CommandCodec.encode(command, bytes);
@@ -122,7 +122,7 @@ public final class StateFixture {
         directory.close();
     }
 
-    /** Everything that survives a restart, comparable. */
+    /** All state that survives a restart, in a form that can be compared. */
     record Content(
             List<Topic> topics,
             Map<String, List<GroupOffset>> offsets,
@@ -136,7 +136,7 @@ public final class StateFixture {
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
 
-        /** The files of topics that are there; those of deleted ones go at times of their own. */
+        /** Returns the segment files of existing topics. The files of deleted topics are removed at varying times. */
         Set<String> segmentsOfTopics() {
             return segments.keySet().stream()
                     .filter(file -> topics.stream()

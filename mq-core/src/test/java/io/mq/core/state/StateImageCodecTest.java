@@ -141,10 +141,10 @@ class StateImageCodecTest {
         bytes[3] = 9;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessage("the state has version 9, this mq reads versions up to 8; update this node");
+                .withMessage("the state has version 9, but this node reads versions up to 8; upgrade this node");
     }
 
-    /** A node that knows no newer one may be the one that takes it. */
+    /** The node that receives the snapshot may not support a newer version. */
     @Test
     void oldestVersionThatHasRoomIsWritten() throws IOException {
         StateImage old = StateImage.EMPTY.with(ProducerStates.PRODUCERS, Map.of(1L, new ProducerState(1, 2, 3)));
@@ -178,7 +178,7 @@ class StateImageCodecTest {
         assertThat(decoded(encoded(queued))).isEqualTo(queued);
     }
 
-    /** From nodes that knew of one shard alone: the number behind each topic is missing. */
+    /** Version 1 was written by nodes that supported only one shard, so it lacks the shard count after each topic. */
     @Test
     void firstVersionIsRead() throws IOException {
         Topic topic = new Topic(7, "t", 2, TopicConfig.DEFAULTS, 4096, Instant.ofEpochMilli(1));

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** PEM files as people have them are taken; of what cannot be used, setting, file, cause and next step are named. */
+/** Common PEM formats are accepted. For an unusable file, the error names the setting, file, cause and next step. */
 class ClientFilesTest {
 
     private static final String CERTIFICATE = "mq.tls.certificate";
@@ -48,7 +48,7 @@ class ClientFilesTest {
         Files.writeString(openSsl.file("password"), "of-no-worth\n");
     }
 
-    /** @param settings keys and the names of their files */
+    /** @param settings alternating setting keys and file names */
     private static LiveCertificates read(String... settings) {
         Map<String, String> values = new HashMap<>();
         for (int i = 0; i < settings.length; i += 2) {
@@ -129,21 +129,21 @@ class ClientFilesTest {
         Files.writeString(openSsl.file("cut.pem"), whole.substring(0, whole.length() / 2));
         Files.writeString(openSsl.file("damaged.pem"), whole.replaceFirst("MII", "MIX"));
 
-        assertRefused(of(AUTHORITY, "root.pem"), AUTHORITY + " is given but " + CERTIFICATE + " is not");
+        assertRefused(of(AUTHORITY, "root.pem"), AUTHORITY + " is set but " + CERTIFICATE + " is not");
         assertRefused(of(CERTIFICATE, "server.pem"), CERTIFICATE, "server.pem holds 0 private keys");
         assertRefused(of(CERTIFICATE, "two.pem"), "holds 2 private keys");
         assertRefused(of(CERTIFICATE, "server.pem", KEY, "rsa.key"), CERTIFICATE, "no certificate for the private key");
-        assertRefused(of(CERTIFICATE, "gap.pem"), "has the certificate of CN=server and that of CN=root", "CN=between");
+        assertRefused(of(CERTIFICATE, "gap.pem"), "has the certificates of CN=server and CN=root", "CN=between");
         assertRefused(
-                of(CERTIFICATE, "server.pem", KEY, "closed.key"), KEY, "encrypted key", "no file with its password");
+                of(CERTIFICATE, "server.pem", KEY, "closed.key"), KEY, "encrypted key", "no password file is set");
         assertRefused(
-                of(CERTIFICATE, "server.pem", KEY, "closed.key", PASSWORD, "wrong"), KEY, "password does not open");
+                of(CERTIFICATE, "server.pem", KEY, "closed.key", PASSWORD, "wrong"), KEY, "cannot be decrypted with the given password");
         assertRefused(of(CERTIFICATE, "rsa.pem", KEY, "old.key", PASSWORD, "password"), KEY, "openssl pkcs8 -topk8");
         assertRefused(of(CERTIFICATE, "cut.pem", KEY, "server.key"), "cut.pem has a CERTIFICATE without its last line");
         assertRefused(of(CERTIFICATE, "damaged.pem", KEY, "server.key"), "damaged.pem has a damaged certificate");
-        assertRefused(of(CERTIFICATE, "password"), "is no PEM file", "by " + PASSWORD);
+        assertRefused(of(CERTIFICATE, "password"), "is not a PEM file", "with " + PASSWORD);
         assertRefused(of(CERTIFICATE, "absent"), "cannot be read (NoSuchFileException)");
-        assertRefused(of(CERTIFICATE, "chain.pem", KEY, "server.key", AUTHORITY, "server.key"), AUTHORITY, "to trust");
+        assertRefused(of(CERTIFICATE, "chain.pem", KEY, "server.key", AUTHORITY, "server.key"), AUTHORITY, "no trusted certificate");
     }
 
     @Test

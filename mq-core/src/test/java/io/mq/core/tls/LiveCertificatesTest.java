@@ -27,7 +27,7 @@ class LiveCertificatesTest {
 
     private static Contents ninetyDays;
 
-    /** Starts ten days after the other. */
+    /** This certificate becomes valid ten days after the ninety-day certificate. */
     private static Contents sixDays;
 
     private final Queue<Contents> files = new ArrayDeque<>();

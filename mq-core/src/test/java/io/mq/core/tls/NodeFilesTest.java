@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is wrong with a node's certificates is said at its start: the setting, the file and what to do. */
+/** Problems with a node's certificates are reported at startup, with the setting, the file and the next step. */
 @Tag("slow")
 class NodeFilesTest {
 
@@ -70,14 +70,14 @@ class NodeFilesTest {
         for (String missing : new String[] {KEYSTORE, TRUSTSTORE}) {
             Map<String, String> settings = authority.settings();
             settings.remove(missing);
-            assertRefused(settings, "is given but " + missing + " is not");
+            assertRefused(settings, "is set but " + missing + " is not");
         }
         Map<String, String> closed = authority.settings();
         closed.remove(KEYSTORE_PASSWORD);
-        assertRefused(closed, KEYSTORE, "needs a password", "by " + KEYSTORE_PASSWORD);
+        assertRefused(closed, KEYSTORE, "needs a password", "with " + KEYSTORE_PASSWORD);
         Map<String, String> alone = new HashMap<>();
         alone.put(TRUSTSTORE_PASSWORD, authority.file("password").toString());
-        assertRefused(alone, TRUSTSTORE_PASSWORD + " is given but " + KEYSTORE + " is not");
+        assertRefused(alone, TRUSTSTORE_PASSWORD + " is set but " + KEYSTORE + " is not");
     }
 
     @Test
@@ -91,7 +91,7 @@ class NodeFilesTest {
     @Test
     void wrongPasswordIsNotShown() throws Exception {
         Path wrong = Files.writeString(directory.resolve("wrong"), "surely-not-this");
-        assertRefused(with(KEYSTORE_PASSWORD, wrong), KEYSTORE, "is not opened by the password in", wrong.toString());
+        assertRefused(with(KEYSTORE_PASSWORD, wrong), KEYSTORE, "cannot be opened with the password in", wrong.toString());
         assertThatThrownBy(() -> TestAuthority.certificates(with(KEYSTORE_PASSWORD, wrong)))
                 .hasMessageNotContaining("surely-not-this");
     }
@@ -102,7 +102,7 @@ class NodeFilesTest {
         assertRefused(with(KEYSTORE, text), KEYSTORE + "=" + text, "is neither a PEM nor a PKCS12 file");
         assertRefused(with(KEYSTORE, authority.file("trusted.p12")), KEYSTORE, "holds 0 private keys");
         assertRefused(with(KEYSTORE, authority.file("all.p12")), KEYSTORE, "holds 2 private keys");
-        assertRefused(with(TRUSTSTORE, authority.file("node.p12")), TRUSTSTORE, "holds no certificate to trust");
+        assertRefused(with(TRUSTSTORE, authority.file("node.p12")), TRUSTSTORE, "contains no trusted certificate");
     }
 
     @Test

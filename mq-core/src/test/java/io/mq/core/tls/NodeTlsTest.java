@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and clients have authorities of their own, and nobody takes one for the other. */
+/** Nodes and clients have separate CAs, so neither can be mistaken for the other. */
 class NodeTlsTest {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";
@@ -65,7 +65,7 @@ class NodeTlsTest {
                             of("mq.tls.client-authority", files.file(authority).toString()))
                     .isInstanceOf(StartupException.class)
                     .hasMessageContainingAll(
-                            "mq.tls.client-authority", authority, "mq.cluster.tls.truststore", "pass for a node");
+                            "mq.tls.client-authority", authority, "mq.cluster.tls.truststore", "impersonate a node");
         }
         assertThat(of("mq.tls.client-authority", files.file("clients.pem").toString())
                         .server())

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Makes keys and certificates as people do: by openssl, in a directory. */
+/** Creates keys and certificates in a directory with openssl, as users do. */
 public record OpenSsl(Path directory) {
 
-    /** Skips the test where the machine has no openssl. */
+    /** Skips the test if openssl is not installed. */
     public static OpenSsl in(Path directory) throws IOException, InterruptedException {
         boolean isThere = Stream.of(System.getenv("PATH").split(":"))
                 .anyMatch(path -> Files.isExecutable(Path.of(path, "openssl")));
@@ -26,7 +26,7 @@ public record OpenSsl(Path directory) {
         return directory.resolve(name);
     }
 
-    /** @param arguments separated by blanks */
+    /** @param arguments separated by spaces */
     public void run(String arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(List.of(arguments.split(" ")));
@@ -39,7 +39,7 @@ public record OpenSsl(Path directory) {
         assertThat(process.waitFor()).as(output).isZero();
     }
 
-    /** Makes {@code NAME.key} and {@code NAME.pem}, which signs itself. */
+    /** Creates {@code NAME.key} and the self-signed {@code NAME.pem}. */
     public void authority(String name) throws IOException, InterruptedException {
         run(
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=%1$s -keyout %1$s.key -out %1$s.pem -addext keyUsage=keyCertSign"
@@ -47,10 +47,10 @@ public record OpenSsl(Path directory) {
     }
 
     /**
-     * Makes {@code NAME.key} and {@code NAME.pem}.
+     * Creates {@code NAME.key} and {@code NAME.pem}.
      *
      * @param key such as {@code ec -pkeyopt ec_paramgen_curve:P-256}
-     * @param extensions lines as openssl's configuration has them
+     * @param extensions lines in openssl's configuration syntax
      */
     public void certificate(String name, String authority, String key, String... extensions)
             throws IOException, InterruptedException {
@@ -61,7 +61,7 @@ public record OpenSsl(Path directory) {
                         .formatted(name, authority));
     }
 
-    /** Puts files behind each other. */
+    /** Concatenates files. */
     public Path join(String name, String... parts) throws IOException {
         StringBuilder all = new StringBuilder();
         for (String part : parts) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An authority that signs the nodes' certificates, and one certificate of it for nodes on the loopback interface. */
+/** A CA for node certificates, with one certificate for nodes on the loopback interface. */
 public final class TestAuthority {
 
     private static final String PASSWORD = "of-no-worth";
@@ -36,7 +36,7 @@ public final class TestAuthority {
         return create(directory, "san=ip:127.0.0.1,dns:localhost");
     }
 
-    /** @param extension of the node's certificate, as keytool takes it */
+    /** @param extension an extension of the node's certificate, in keytool syntax */
     static TestAuthority create(Path directory, String extension) throws Exception {
         Files.createDirectories(directory);
         TestAuthority authority = new TestAuthority(directory);
@@ -55,7 +55,7 @@ public final class TestAuthority {
         keytool(file("all.p12"), alias, more);
     }
 
-    /** Adds a key with a certificate for two days, unless the further arguments say otherwise. */
+    /** Adds a key with a certificate that is valid for two days, unless the extra arguments override that. */
     static void keytool(Path keystore, String alias, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -104,14 +104,14 @@ public final class TestAuthority {
         }
     }
 
-    /** Puts another authority's files in the place of this one's. */
+    /** Replaces this CA's files with those of another CA. */
     public void replaceBy(TestAuthority other) throws IOException {
         for (String name : List.of("node.p12", "trusted.p12")) {
             Files.copy(other.file(name), file(name), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
-    /** The settings of a node that has a certificate of this authority. */
+    /** Returns the settings of a node that has a certificate from this CA. */
     Map<String, String> settings() {
         return new HashMap<>(Map.of(
                 "mq.cluster.tls.keystore", file("node.p12").toString(),
@@ -123,14 +123,14 @@ public final class TestAuthority {
         return certificates(settings());
     }
 
-    /** Of a node whose cluster is changing to TLS. */
+    /** Returns the certificates of a node at the given stage of a migration to TLS. */
     public Optional<LiveCertificates> certificatesAt(String stage) {
         Map<String, String> settings = new HashMap<>(settings());
         settings.put("mq.cluster.tls.stage", stage);
         return certificates(settings);
     }
 
-    /** Of somebody who knows the nodes' authority, which is no secret, but has a certificate of this one. */
+    /** Returns the certificates of an outsider that trusts the nodes' public CA, but has a certificate from this CA. */
     public Optional<LiveCertificates> certificatesOfStranger(LiveCertificates node) {
         return certificates()
                 .map(own -> new LiveCertificates(
