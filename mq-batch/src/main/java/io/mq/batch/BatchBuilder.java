@@ -50,6 +50,7 @@ public final class BatchBuilder {
      *
      * @param first the index in {@code whole} of the first record to copy
      */
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
     public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> run, Compression compression) {
         int regionSize = run.stream().mapToInt(BatchBuilder::sizeOf).sum();
         ByteBuffer bytes = allocate(RecordBatch.HEADER_BYTES + regionSize).position(RecordBatch.HEADER_BYTES);
@@ -120,6 +121,7 @@ public final class BatchBuilder {
      * Compresses the records in {@code source}, which end at its position. Both the source and the returned array start
      * with space for the batch header.
      */
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
     private static byte[] compress(ByteBuffer source, Compression compression) {
         int regionSize = source.position() - RecordBatch.HEADER_BYTES;
         byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(regionSize)];

@@ -108,7 +108,7 @@ public enum Compression {
                 case ZSTD -> Zstd.decompressByteArray(target, 0, uncompressedSize, bytes, from, length);
             };
         } catch (LZ4Exception | ZstdException e) {
-            throw new InvalidBatchException("records cannot be restored from %s to %d bytes: %s"
+            throw new InvalidBatchException("records cannot be decompressed from %s to %d bytes: %s"
                     .formatted(this, uncompressedSize, e.getMessage()));
         }
         if (restored != uncompressedSize) {
@@ -131,7 +131,7 @@ public enum Compression {
         long frame = Zstd.findFrameCompressedSize(
                 source.array(), source.arrayOffset() + source.position(), source.remaining());
         if (frame != source.remaining()) {
-            throw new InvalidBatchException("records: expected one ZSTD frame of %d bytes, found one of %d and more"
+            throw new InvalidBatchException("records: expected one ZSTD frame of %d bytes, found one of %d followed by more data"
                     .formatted(source.remaining(), frame));
         }
     }

@@ -55,7 +55,7 @@ public final class ProtoInput {
                 return value;
             }
         }
-        throw malformed("a number of more than %d bytes".formatted(VARINT_BYTES_MAX));
+        throw malformed("a varint is longer than %d bytes".formatted(VARINT_BYTES_MAX));
     }
 
     private int read() throws IOException {

@@ -70,6 +70,6 @@ final class ReadAhead {
     }
 
     private static EOFException endsEarly() {
-        return new EOFException("the message ends early");
+        return new EOFException("the message is truncated");
     }
 }

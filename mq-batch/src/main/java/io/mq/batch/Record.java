@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param payload the message body
  * @param headers the headers, in the order in which the producer added them
  */
+@SuppressWarnings("JavaLangClash") // The name is part of the released client API.
 public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
 
     /** The estimated heap size of the objects for one decoded header, in this record and in a response together. */

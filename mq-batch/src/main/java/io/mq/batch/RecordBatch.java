@@ -309,7 +309,7 @@ public final class RecordBatch {
     public List<ByteBuffer> records() {
         if (isSealed()) {
             throw new IllegalStateException(
-                    "the batch of offset %d is read before it is opened".formatted(baseOffset()));
+                    "the batch at offset %d must be decrypted before it is read".formatted(baseOffset()));
         }
         return new EncodedRecords(compression().decompress(region(), uncompressedSize()), count());
     }
@@ -420,7 +420,7 @@ public final class RecordBatch {
         }
         if (frameSize(bytes, 0) != bytes.limit()) {
             return Optional.of(
-                    "batch length: frame says %d, %d are here".formatted(frameSize(bytes, 0), bytes.limit()));
+                    "batch length: the frame declares %d bytes, found %d".formatted(frameSize(bytes, 0), bytes.limit()));
         }
         return mismatch("batch records CRC", bytes.getInt(RECORDS_CRC_AT), computeRecordsCrc());
     }

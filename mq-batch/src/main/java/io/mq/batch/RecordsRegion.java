@@ -29,7 +29,7 @@ final class RecordsRegion {
             requireTag(region);
             int length = Varint.get(region);
             if (length < 0 || length > region.remaining()) {
-                throw new InvalidBatchException("records: record %d goes past their end".formatted(found));
+                throw new InvalidBatchException("records: record %d goes past the end of the records".formatted(found));
             }
             if (length > recordBytesMax) {
                 throw new InvalidBatchException("records: record %d has %d bytes, at most %d are allowed"

@@ -107,7 +107,7 @@ public final class SealedBatch {
         ByteBuffer sealed = batch.bytes();
         int size = openedSize(batch);
         if (size < RecordBatch.HEADER_BYTES) {
-            throw new GeneralSecurityException("%d bytes are no sealed batch".formatted(sealed.limit()));
+            throw new GeneralSecurityException("%d bytes are not a valid encrypted batch".formatted(sealed.limit()));
         }
         ByteBuffer plain = target.slice(target.position(), size).order(ByteOrder.LITTLE_ENDIAN);
         plain.put(0, sealed, 0, RecordBatch.HEADER_BYTES);

@@ -11,6 +11,7 @@ public final class Slices {
      * Returns the remaining bytes of the slice. They are copied unless the backing array is at most
      * {@code wastedBytesMax} bytes larger than the slice.
      */
+    @SuppressWarnings("ByteBufferBackingArray") // Only the length of the backing array is used.
     public static ByteBuffer detach(ByteBuffer slice, int wastedBytesMax) {
         return slice.hasArray() && slice.array().length - slice.remaining() <= wastedBytesMax
                 ? slice.duplicate()

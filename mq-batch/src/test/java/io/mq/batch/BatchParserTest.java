@@ -28,15 +28,15 @@ class BatchParserTest {
     void fieldsInAnyOrderAndUnknownOnesGiveTheSame() throws IOException {
         byte[] stored = message(batch);
         ByteArrayOutputStream other = new ByteArrayOutputStream();
-        // records = 15 with a short length, in the first place
+        // The records (field 15) come first, with a one-byte length.
         int region = batch.sizeInBytes() - RecordBatch.HEADER_BYTES;
         other.write(0x7A);
         other.write(region);
         other.write(stored, RecordBatch.HEADER_BYTES - FRAME_BYTES, region);
-        // unknown fields of every kind: 20 varint, 21 text, 22 fixed32, 23 fixed64
+        // Unknown fields of every wire type follow: 20 varint, 21 string, 22 fixed32, 23 fixed64.
         other.writeBytes(bytes(0xA0, 1, 0x96, 1, 0xAA, 1, 2, 'h', 'i', 0xB5, 1, 1, 2, 3, 4));
         other.writeBytes(bytes(0xB9, 1, 1, 2, 3, 4, 5, 6, 7, 8));
-        // all numbers, backwards, each 5 or 9 bytes of the stored header
+        // The numeric fields follow in reverse order. Each takes 5 or 9 bytes of the stored header.
         int[] at = {72, 67, 62, 53, 48, 43, 38, 33, 10};
         int[] size = {5, 5, 5, 9, 5, 5, 5, 5, 5};
         for (int i = 0; i < at.length; i++) {
@@ -97,7 +97,7 @@ class BatchParserTest {
         return BatchParser.parse(new ProtoInput(new ByteArrayInputStream(message), message.length));
     }
 
-    /** Without the frame that makes it a field of another message. */
+    /** Returns the batch's bytes without the tag and length that embed it in another message. */
     private static byte[] message(RecordBatch batch) {
         ByteBuffer bytes = batch.bytes();
         byte[] message = new byte[bytes.remaining() - FRAME_BYTES];

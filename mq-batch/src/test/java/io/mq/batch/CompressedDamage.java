@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a producer may get wrong in a compressed batch so that header and checksum say nothing of it, each with what is
- * said of it when the batch is restored.
+ * Defects in a compressed batch that its header and checksum do not reveal. Each has the error text that is expected
+ * when the batch is decompressed.
  */
 public enum CompressedDamage {
-    NOT_COMPRESSED("records cannot be restored") {
+    NOT_COMPRESSED("records cannot be decompressed") {
         @Override
         byte[] compressed(Compression codec) {
             return region();
         }
     },
-    CUT_SHORT("records cannot be restored") {
+    CUT_SHORT("records cannot be decompressed") {
         @Override
         byte[] compressed(Compression codec) {
             byte[] sound = super.compressed(codec);
             return Arrays.copyOf(sound, sound.length - 1);
         }
     },
-    BYTES_BEHIND_THE_END("records cannot be restored") {
+    BYTES_BEHIND_THE_END("records cannot be decompressed") {
         @Override
         byte[] compressed(Compression codec) {
             byte[] sound = super.compressed(codec);
@@ -47,13 +47,13 @@ public enum CompressedDamage {
             return region().length + 1;
         }
     },
-    MORE_BYTES_THAN_DECLARED("records cannot be restored") {
+    MORE_BYTES_THAN_DECLARED("records cannot be decompressed") {
         @Override
         int uncompressedSize() {
             return region().length - 1;
         }
     },
-    BOMB("records cannot be restored from %s to 1000 bytes") {
+    BOMB("records cannot be decompressed from %s to 1000 bytes") {
         @Override
         byte[] region() {
             return region("0".repeat(50 << 20));
@@ -69,7 +69,7 @@ public enum CompressedDamage {
             return 1000;
         }
     },
-    RECORD_THAT_GOES_PAST_THE_END("records: record 1 goes past their end") {
+    RECORD_THAT_GOES_PAST_THE_END("records: record 1 goes past the end of the records") {
         @Override
         byte[] region() {
             byte[] region = super.region();
@@ -105,7 +105,7 @@ public enum CompressedDamage {
         }
     };
 
-    /** Behind the first one: its tag and length, its payload's, and three letters. */
+    /** The size of the first record: its tag and length, its payload's tag and length, and three payload bytes. */
     private static final int SECOND_RECORD_AT = 7;
 
     private final String text;
@@ -114,12 +114,12 @@ public enum CompressedDamage {
         this.text = text;
     }
 
-    /** What is said of it. */
+    /** Returns the expected error text. */
     public String text(Compression codec) {
         return text.formatted(codec);
     }
 
-    /** A batch that has it. */
+    /** Returns a batch with this defect. */
     public RecordBatch batch(Compression codec) {
         return batch(codec, compressed(codec), count(), uncompressedSize());
     }
@@ -140,7 +140,7 @@ public enum CompressedDamage {
         return region().length;
     }
 
-    /** The region of a batch without compression. */
+    /** Returns the uncompressed records region for these payloads. */
     static byte[] region(String... payloads) {
         List<Record> records = Stream.of(payloads).map(Records::record).toList();
         return Records.content(RecordBatch.of(records).bytes().position(RecordBatch.HEADER_BYTES));
@@ -151,7 +151,7 @@ public enum CompressedDamage {
         return Arrays.copyOf(target, codec.compress(region, 0, region.length, target, 0));
     }
 
-    /** A batch that says what it is told to say. */
+    /** Returns a batch whose header declares the given values, whether or not they are correct. */
     static RecordBatch batch(Compression codec, byte[] compressed, int count, int uncompressedSize) {
         byte[] bytes = new byte[RecordBatch.HEADER_BYTES + compressed.length];
         System.arraycopy(compressed, 0, bytes, RecordBatch.HEADER_BYTES, compressed.length);

@@ -17,7 +17,7 @@ class PartitionerTest {
         return Optional.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The vectors of Kafka's own UtilsTest. */
+    /** The test vectors come from Kafka's UtilsTest. */
     @ParameterizedTest
     @CsvSource({
         "21, -973932308",

@@ -144,7 +144,7 @@ class RecordBatchTest {
         });
     }
 
-    /** Both checksums can be right over a region that is none: a client makes them. */
+    /** The client computes both checksums, so they can match even if the records region is malformed. */
     @Test
     void arbitraryRegionGivesRecordsOrARefusal() {
         Seeds.forEach(5000, random -> {

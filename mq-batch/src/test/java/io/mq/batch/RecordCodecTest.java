@@ -159,7 +159,7 @@ class RecordCodecTest {
     @Test
     void unknownFieldsOfEveryWireTypeArePassedOver() {
         ByteBuffer withUnknown = ByteBuffer.allocate(100)
-                .put(bytes(0x40, 0x96, 0x01)) // field 8, number
+                .put(bytes(0x40, 0x96, 0x01)) // field 8, varint
                 .put(bytes(0x49, 1, 2, 3, 4, 5, 6, 7, 8)) // field 9, 8 bytes
                 .put(bytes(0x52, 3, 'a', 'b', 'c')) // field 10, length-delimited
                 .put(bytes(0x5D, 1, 2, 3, 4)) // field 11, 4 bytes
@@ -183,10 +183,10 @@ class RecordCodecTest {
                 "12 FF FF FF FF FF FF FF FF FF 01", // a length of 64 bits
                 "00", // field 0
                 "13", // a group
-                "17", // no wire type
-                "49 01 02", // a cut number of 8 bytes
-                "5D 01", // a cut number of 4 bytes
-                "40 FF FF", // a number that does not end
+                "17", // an invalid wire type
+                "49 01 02", // a truncated fixed64
+                "5D 01", // a truncated fixed32
+                "40 FF FF", // an unterminated varint
                 "1A 03 0A 05 61", // a header's name past the header's end
                 "FF FF FF FF FF 0F" // a tag of more than 31 bits
             })
@@ -206,7 +206,7 @@ class RecordCodecTest {
             assertThat(RecordCodec.payload(bytes))
                     .isEqualTo(RecordCodec.decode(bytes).payload());
         });
-        // Of a field that comes twice, the last counts.
+        // If a field occurs twice, the last value wins.
         ByteBuffer twice = bytes(0x12, 1, 'a', 0x12, 2, 'b', 'c');
         assertThat(RecordCodec.payload(twice)).isEqualTo(Records.bytes("bc"));
         assertThat(RecordCodec.payload(ByteBuffer.allocate(0)).hasRemaining()).isFalse();

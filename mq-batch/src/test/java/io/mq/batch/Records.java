@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /** Makes records for tests. */
 public final class Records {
 
-    /** One, two, three and four bytes in UTF-8, and surrogates that have lost their partner. */
+    /** Characters that take one to four bytes in UTF-8, and unpaired surrogates. */
     private static final String[] LETTERS = {
         "a", "Z", "\0", "ä", "ß", "日", "€", "\uFFFD", "😀", "𝄞", "\uD800", "\uDC00"
     };
@@ -30,7 +30,7 @@ public final class Records {
         return new Record(Optional.of(bytes(key)), bytes(payload), List.of(headers));
     }
 
-    /** A batch with its place and time, as it is stored. */
+    /** Returns a batch with its base offset and append time set, as it would be stored. */
     public static RecordBatch stamped(long baseOffset, long timeMillis, Record... records) {
         RecordBatch batch = RecordBatch.of(List.of(records));
         batch.stampAppendTime(timeMillis);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a look into a compressed batch finds, and that it never restores more than the batch declares. */
+/** Tests the validation of compressed batches, and that decompression never exceeds the declared size. */
 class RestoredBatchTest {
 
     private static final int MIB = 1 << 20;
@@ -82,7 +82,7 @@ class RestoredBatchTest {
                 .hasMessageContaining("record 2 has 101 bytes, at most 100 are allowed");
     }
 
-    /** The library would restore both; a consumer in another language may stop after the first. */
+    /** The library would decompress both frames, but a consumer in another language may stop after the first. */
     @Test
     void secondZstdFrameIsRefused() {
         byte[] first = CompressedDamage.region("abc");
@@ -107,11 +107,14 @@ class RestoredBatchTest {
         assertThat(Arrays.copyOfRange(target, 1000, target.length)).containsOnly(7);
     }
 
-    /** A match that copies what is to be written onto itself shows what was there, unless the library sees to it. */
+    /**
+     * An LZ4 match with offset 0 copies the output onto itself. This exposes the buffer's old content unless the
+     * library prevents it.
+     */
     @Test
     void whatAnotherBatchHasLeftBehindHasNoSay() {
         for (int length = 4; length < 19; length++) {
-            // Two literals, a match of so many bytes that begins where it is to be written, five literals.
+            // The block has two literals, a match of this length with offset 0, and five literals.
             byte[] block = {(byte) (0x20 | length - 4), 'a', 'b', 0, 0, 0x50, 'v', 'w', 'x', 'y', 'z'};
             byte[] used = new byte[64];
             Arrays.fill(used, (byte) 7);
@@ -119,7 +122,7 @@ class RestoredBatchTest {
         }
     }
 
-    /** What comes of it, or why not. */
+    /** Returns the decompressed bytes, or the error. */
     private static List<Object> restored(byte[] block, byte[] target, int size) {
         try {
             Compression.LZ4.decompress(ByteBuffer.wrap(block), target, size);

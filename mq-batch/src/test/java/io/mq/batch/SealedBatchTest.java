@@ -17,7 +17,7 @@ class SealedBatchTest {
     private static final int PARTITION = 2;
     private static final long KEY = -5;
 
-    /** Adds one to each byte, and remembers the context: what a real one does is its own test's. */
+    /** A fake cipher that adds one to each byte and records the context. The real cipher has its own tests. */
     private static final BatchCipher SHIFT = new BatchCipher() {
         @Override
         public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {

@@ -3,8 +3,9 @@ package io.mq.batch;
 import java.util.Random;
 
 /**
- * The seeds of randomised tests: few by default, and always the same. {@code -Dmq.test.scale=100} tries a hundred times as
- * many, {@code -Dmq.test.first=5000} counts from that seed instead of 1, and {@code -Dmq.test.seed=42} tries that one alone.
+ * Provides the seeds for randomized tests. By default, a test uses a small, fixed set. {@code -Dmq.test.scale=100} uses
+ * a hundred times as many seeds, {@code -Dmq.test.first=5000} starts at that seed instead of 1, and {@code
+ * -Dmq.test.seed=42} uses only that seed.
  */
 public final class Seeds {
 
@@ -14,18 +15,18 @@ public final class Seeds {
 
     private Seeds() {}
 
-    /** What is tried with each seed. */
+    /** The test body to run with each seed. */
     @FunctionalInterface
     public interface Trial {
         void run(Random random) throws Exception;
     }
 
-    /** Whether there is more than one seed, so that something can be said of all of them together. */
+    /** Returns whether several seeds are used, so that a test can assert on their combined results. */
     public static boolean areMany() {
         return ONLY == null;
     }
 
-    /** Runs a trial with so many seeds; the failure of one names its seed. */
+    /** Runs the trial with {@code count} seeds. A failure reports its seed. */
     public static void forEach(int count, Trial trial) {
         long first = ONLY == null ? FIRST : ONLY;
         long last = ONLY == null ? FIRST - 1 + (long) count * SCALE : ONLY;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a producer may get wrong in an uncompressed batch. */
+/** Tests the validation of uncompressed batches from producers. */
 class SoundBatchTest {
 
     private static final int MIB = 1 << 20;
@@ -73,7 +73,7 @@ class SoundBatchTest {
     void recordPastTheEndIsRefused() {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES + 1] = 100;
-        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "past their end");
+        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "past the end of the records");
     }
 
     @Test
