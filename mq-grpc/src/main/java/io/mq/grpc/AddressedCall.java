@@ -68,7 +68,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
         }
         // Catch up before routing, because another node may already have confirmed that the topic or group exists.
         Context context = Context.current();
-        var whenCaughtUp =
+        var unused =
                 broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);
     }
 

@@ -143,12 +143,12 @@ final class BatchCalls {
      */
     void endAllUnlessLeading() {
         if (!broker.leadership().isLeading() && !broker.takesMessagesAnywhere()) {
-            streams.endAll(BrokerException.notLeading("this node does not lead, or no longer; call again"));
+            streams.endAll(BrokerException.notLeading("this node is not the leader; retry the call"));
         }
     }
 
     /** Ends all publish streams at shutdown. */
     void endAll() {
-        streams.endAll("publish elsewhere or after its restart");
+        streams.endAll("publish to another node, or retry after this node restarts");
     }
 }

@@ -115,7 +115,7 @@ final class CallNeeds {
             need = byService.get(MethodDescriptor.extractFullServiceName(method));
         }
         if (need == null) {
-            throw new IllegalStateException("nothing says what a caller needs for " + method);
+            throw new IllegalStateException("no authorization requirement is defined for " + method);
         }
         return need;
     }

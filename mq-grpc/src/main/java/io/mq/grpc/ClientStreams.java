@@ -50,7 +50,7 @@ final class ClientStreams {
     }
 
     private static void reset(ChannelHandlerContext context, Http2ConnectionHandler http2, int stream) {
-        var written = http2.resetStream(context, stream, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+        var unused = http2.resetStream(context, stream, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
         context.flush();
     }
 

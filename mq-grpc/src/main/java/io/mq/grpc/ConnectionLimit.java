@@ -52,7 +52,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             connections.decrementAndGet();
             LOG.log(
                     Level.DEBUG,
-                    "Refused a connection: {0} are open, which is mq.grpc.connections-max",
+                    "Refused a connection: {0} are open, which is the limit set by mq.grpc.connections-max",
                     connectionsMax);
             connection.unsafe().closeForcibly();
             return;

@@ -78,7 +78,7 @@ final class ConnectionStart implements ProtocolNegotiator {
         try {
             return builder.build();
         } catch (SSLException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this Java runtime does not support TLS", e);
         }
     }
 

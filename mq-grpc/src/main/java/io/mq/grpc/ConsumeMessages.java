@@ -50,7 +50,7 @@ final class ConsumeMessages {
         require(
                 init.getAckMode() == AckMode.LOG || init.getAckMode() == AckMode.ACK_MODE_UNSPECIFIED,
                 "ack_mode",
-                "must be LOG or unset, or on Consume QUEUE");
+                "must be LOG or unset; only Consume also accepts QUEUE");
         var start = StartPositions.of("start", init.getStart());
         String home = RequestAddress.of(init).home();
         return init.getTopicsList().stream()

@@ -170,7 +170,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
 
     private void subscribe(ConsumeInit init) {
         if (supply != null) {
-            throw invalid("init", "came twice; open another stream for other topics");
+            throw invalid("init", "was sent twice; open another stream for other topics");
         }
         group = init.getConsumerGroup();
         supply = homes.supply(session, init, client);
@@ -189,7 +189,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
 
     private void read(Position from) {
         if (!(supply instanceof ShardSupply shard)) {
-            throw invalid("read", "belongs to the stream of a shard, and this one was opened without init.shard");
+            throw invalid("read", "is valid only on a per-shard stream, but this stream was opened without init.shard");
         }
         answersDue++;
         shard.read(from);
@@ -209,7 +209,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         CompletableFuture<Committed> committed;
         try {
             if (group.isEmpty()) {
-                throw invalid("commit", "belongs to a consumer_group, and this stream was opened without one");
+                throw invalid("commit", "requires a consumer_group, but this stream was opened without one");
             }
             // A per-shard stream also accepts commits for messages that an earlier stream delivered, so it checks only
             // the partitions that it is sending in that generation.
@@ -221,7 +221,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var whenAnswered = committed.whenCompleteAsync((answer, failure) -> answer(commit, answer, failure), loop);
+        var unused = committed.whenCompleteAsync((answer, failure) -> answer(commit, answer, failure), loop);
     }
 
     private synchronized void answer(ConsumeCommit commit, Committed committed, Throwable failure) {

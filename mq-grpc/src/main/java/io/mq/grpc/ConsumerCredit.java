@@ -27,7 +27,7 @@ final class ConsumerCredit {
             bytes = Math.addExact(bytes, more.getBytes());
             messages = sum;
         } catch (ArithmeticException e) {
-            throw invalid("must stay below 2^63 in all");
+            throw invalid("must stay below 2^63 in total");
         }
     }
 

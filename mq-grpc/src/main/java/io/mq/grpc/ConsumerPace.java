@@ -32,7 +32,7 @@ final class ConsumerPace {
         session.consumed(messages, bytes);
         long pause = session.consumePauseNanos();
         if (pause > 0 && isPausing.compareAndSet(false, true)) {
-            var whenOver = timer.schedule(this::goOn, pause, TimeUnit.NANOSECONDS);
+            var unused = timer.schedule(this::goOn, pause, TimeUnit.NANOSECONDS);
         }
     }
 

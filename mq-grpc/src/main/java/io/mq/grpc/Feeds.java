@@ -35,7 +35,7 @@ final class Feeds {
     }
 
     Feed of(String topic) {
-        ConsumeMessages.require(byTopic.containsKey(topic), "topic", "must be one of the topics of init");
+        ConsumeMessages.require(byTopic.containsKey(topic), "topic", "must be one of the topics listed in init");
         return byTopic.get(topic);
     }
 

@@ -112,7 +112,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         if (onward != null) {
             ClientCall<InputStream, InputStream> call = onward.call;
             onward = null;
-            call.cancel("another node leads now", null);
+            call.cancel("the leader has changed", null);
         }
     }
 
@@ -172,7 +172,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         requests.stop();
         requests.release();
         if (onward != null && !onward.isClosed) {
-            onward.call.cancel("the call has ended where it came from", null);
+            onward.call.cancel("the original call has ended", null);
         }
     }
 

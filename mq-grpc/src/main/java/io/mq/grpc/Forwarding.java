@@ -85,7 +85,6 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     private final ForwardedFigures figures;
     private final SignedCalls calls;
     private final EventLoops loops;
-    private final GrpcConfig config;
     private final Optional<SslContext> tls;
     private final ThreadPoolExecutor lookups = lookups();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -94,13 +93,12 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     private final Set<LeaderConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates */
-    Forwarding(Broker broker, SignedCalls calls, EventLoops loops, GrpcConfig config, Optional<NodeDialing> dialing) {
+    Forwarding(Broker broker, SignedCalls calls, EventLoops loops, Optional<NodeDialing> dialing) {
         this.broker = broker;
         this.nodeId = broker.status().nodeId();
         this.figures = broker.status().figures().forwarded();
         this.calls = calls;
         this.loops = loops;
-        this.config = config;
         this.tls = dialing.map(ConnectionStart::context);
         broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
     }
@@ -180,7 +178,7 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
         String from = headers.get(FORWARDED_BY);
         if (from != null && !leadership.isLeading()) {
             call.endNow(StatusMapping.toException(BrokerException.notLeading(
-                    "this node does not lead, or not yet, and node '%s' took it for the leader; call again"
+                    "this node is not the leader, or not yet, but node '%s' forwarded the call to it; retry the call"
                             .formatted(from))));
             return call;
         }
@@ -252,14 +250,14 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
 
     StatusRuntimeException busy() {
         return StatusMapping.toException(
-                BrokerException.of(Reason.BROKER_BUSY, "too many calls wait for the leader; call again later")
+                BrokerException.of(Reason.BROKER_BUSY, "too many calls are waiting for the leader; retry later")
                         .retryAfter(BUSY_RETRY));
     }
 
     /** Starts the shutdown. Rejects waiting calls, and ends forwarded streams after their outstanding responses. */
     void endAll() {
         StatusRuntimeException reason =
-                StatusMapping.toException(BrokerException.shuttingDown("call another, or this one after its restart"));
+                StatusMapping.toException(BrokerException.shuttingDown("use another node, or retry after this node restarts"));
         connections.forEach(connection -> connection.run(() -> connection.endAll(reason)));
     }
 

@@ -102,7 +102,7 @@ public final class GrpcServer implements Closeable {
         Answers answers = new Answers(loops, queries, broker::caughtUp);
         CallNeeds needs = new CallNeeds(config.isReflectionOpen());
         SignedCalls calls = new SignedCalls(sessions, needs, loops);
-        Forwarding forwarding = new Forwarding(broker, calls, loops, config, tls.dialing());
+        Forwarding forwarding = new Forwarding(broker, calls, loops, tls.dialing());
         ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
         Homes homes = new Homes(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
         BatchCalls batches = new BatchCalls(broker, calls, homes, answers, loops, consumeConfig);
@@ -137,7 +137,7 @@ public final class GrpcServer implements Closeable {
             server.start();
             health.startOn(queries);
             sendRoom.startOn(queries);
-            var whenLost = queries.scheduleWithFixedDelay(
+            var unused = queries.scheduleWithFixedDelay(
                     sessions::endLost,
                     LOST_SESSIONS_INTERVAL.toMillis(),
                     LOST_SESSIONS_INTERVAL.toMillis(),
@@ -157,7 +157,7 @@ public final class GrpcServer implements Closeable {
             stop(queries, loops);
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
-                    "cannot listen for gRPC on %s: %s; stop what listens there or choose another --addr"
+                    "cannot listen for gRPC on %s: %s; stop the process that listens there or choose another --addr"
                             .formatted(shown(config.addresses()), rootMessage(e)),
                     e);
         } catch (RuntimeException | Error e) {
@@ -219,7 +219,7 @@ public final class GrpcServer implements Closeable {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return root instanceof UnresolvedAddressException ? "nobody knows this host" : root.getMessage();
+        return root instanceof UnresolvedAddressException ? "unknown host" : root.getMessage();
     }
 
     private static String shown(List<InetSocketAddress> addresses) {
@@ -253,7 +253,7 @@ public final class GrpcServer implements Closeable {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.log(Level.WARNING, "Some subscriptions have not ended in time", e);
+            LOG.log(Level.WARNING, "Some subscriptions did not end in time", e);
         }
         homes.close();
         forwarding.close();

@@ -84,7 +84,7 @@ final class HomeLink {
         }
         Optional<NodeAddresses> other = leadership.otherLeader();
         if (other.isEmpty() && !leadership.isLeading()) {
-            retry("no node leads it");
+            retry("its shard has no leader");
             return;
         }
         Call next = new Call(other);
@@ -142,7 +142,7 @@ final class HomeLink {
     private void retry(String why) {
         if (System.nanoTime() - patienceEndNanos > 0) {
             fail(BrokerException.notLeading(
-                    "the home of this consumer cannot be reached (%s); call again".formatted(why)));
+                    "the group coordinator of this consumer is unreachable (%s); retry the call".formatted(why)));
             return;
         }
         var unused = loop.schedule(this::join, retryMillis, TimeUnit.MILLISECONDS);

@@ -102,7 +102,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
 
     private void handle(ConsumeRequest request) {
         ConsumeMessages.require(
-                (init == null) == request.hasInit(), "init", "must be the first request of a stream, and come once");
+                (init == null) == request.hasInit(), "init", "must be the first request of a stream, and must be sent only once");
         switch (request.getRequestCase()) {
             case INIT -> begin(request.getInit());
             case RELEASE -> release(request.getRelease());
@@ -111,7 +111,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
             case CREDIT, COMMIT, SETTLE, READ, REQUEST_NOT_SET ->
                 throw Bounds.invalid(
                         "request",
-                        "must be one of init, release, progress and large_message; the others belong to Consume");
+                        "must be one of init, release, progress and large_message; the others are valid only in Consume");
         }
     }
 

@@ -22,9 +22,9 @@ final class LargeMessages {
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private static final String ADVICE =
-            "as a rule because their client takes no message of this size, but 4 MiB by default; set"
+            "usually because the message exceeds the client's receive limit, which is 4 MiB by default; set"
                     + " grpc.max_receive_message_length (Python, C++, Node), maxInboundMessageSize (Java),"
-                    + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or move on with Seek";
+                    + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or skip the message with Seek";
 
     /** The large message that the client may have rejected, or null if there is none. */
     private Sent suspect;

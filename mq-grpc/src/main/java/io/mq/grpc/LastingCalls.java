@@ -42,7 +42,7 @@ final class LastingCalls implements ServerInterceptor {
 
     /** Ends all open streams, and any that are opened later. Called at shutdown. */
     void endAll() {
-        open.endAll("call another, or this one after its restart");
+        open.endAll("use another node, or retry after this node restarts");
     }
 
     private static final class Lasting<Q> extends SimpleForwardingServerCallListener<Q> implements OpenStreams.Stream {

@@ -73,7 +73,7 @@ final class LeaderConnection {
         /** Returns the error for a call whose connection to the leader was lost. */
         StatusRuntimeException lost(MethodDescriptor<?, ?> method, String why) {
             String text =
-                    "the connection to node '%s' at %s is lost, and what has become of the call there is not known: %s"
+                    "the connection to node '%s' at %s was lost, and the outcome of the call is unknown: %s"
                             .formatted(leader.nodeId(), leader.grpc(), why);
             if (method.getType() != MethodType.UNARY) {
                 // Send a plain UNAVAILABLE, as if the caller's own connection had broken. An error reason would promise
@@ -188,7 +188,7 @@ final class LeaderConnection {
             retire();
         }
         for (ForwardedCall call : List.copyOf(waiting.keySet())) {
-            if (call.link() == null || call.link() != link) {
+            if (call.link() == null || !call.link().equals(link)) {
                 call.giveUpAttempt();
                 route(call);
             }
@@ -204,17 +204,17 @@ final class LeaderConnection {
         link = null;
         old.channel().shutdown();
         StatusRuntimeException reason = StatusMapping.toException(BrokerException.notLeading(
-                "node '%s' leads no longer; call again".formatted(old.leader().nodeId())));
+                "node '%s' is no longer the leader; retry the call".formatted(old.leader().nodeId())));
         callsTo(old).forEach(call -> call.endLater(reason));
         var unused = loop.schedule(() -> endNow(old), ENDING.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private List<ForwardedCall> callsTo(Link to) {
-        return reached.stream().filter(call -> call.link() == to).toList();
+        return reached.stream().filter(call -> to.equals(call.link())).toList();
     }
 
     private void endNow(Link old) {
-        callsTo(old).forEach(call -> call.endNow(old.lost(call.method(), "it leads no longer, and has not answered")));
+        callsTo(old).forEach(call -> call.endNow(old.lost(call.method(), "the node is no longer the leader and has not responded")));
         old.channel().shutdownNow();
         links.remove(old);
     }
@@ -239,8 +239,8 @@ final class LeaderConnection {
 
     private static StatusRuntimeException whyItWaited(ForwardedCall call) {
         String why = call.link() == null
-                ? "no node leads at the moment: fewer than a majority of the cluster are there, or they are voting; call again"
-                : "the leader, node '%s' at %s, cannot be reached from this node; call again, or another node"
+                ? "there is currently no leader: a majority of the nodes is not available, or an election is in progress; retry the call"
+                : "the leader, node '%s' at %s, cannot be reached from this node; retry, or use another node"
                         .formatted(
                                 call.link().leader().nodeId(),
                                 call.link().leader().grpc());
@@ -271,7 +271,7 @@ final class LeaderConnection {
 
     /** Ends all calls and closes all links. Called when the client disconnects or the server stops. */
     void close() {
-        StatusRuntimeException reason = StatusMapping.toException(BrokerException.shuttingDown("call another"));
+        StatusRuntimeException reason = StatusMapping.toException(BrokerException.shuttingDown("use another node"));
         refuse(reason);
         List.copyOf(reached).forEach(call -> call.endNow(reason));
         links.forEach(open -> open.channel().shutdownNow());

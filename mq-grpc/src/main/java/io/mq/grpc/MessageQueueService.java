@@ -97,11 +97,11 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
         Executor loop = loops.current();
         CompletableFuture<Subscription> opened = new CompletableFuture<>();
         Session session = calls.ofCurrentCall().lasting(reason -> {
-            var whenOpened = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
+            var unused = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
         });
         LargeMessages large = new LargeMessages();
         ConsumerPace pace = new ConsumerPace(session, timer, () -> {
-            var whenOpened = opened.thenAcceptAsync(Subscription::resume, loop);
+            var unused = opened.thenAcceptAsync(Subscription::resume, loop);
         });
         try {
             ConsumeInit init = ConsumeMessages.named(SubscribeMessages.asInit(request), session);

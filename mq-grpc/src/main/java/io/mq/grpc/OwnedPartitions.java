@@ -100,13 +100,13 @@ final class OwnedPartitions {
         if (partition == null || partition.generation != commit.getGeneration()) {
             throw BrokerException.of(
                     Reason.COMMIT_FENCED,
-                    "partition %d of topic '%s' is not this consumer's in generation %d; commit what is assigned now"
+                    "partition %d of topic '%s' is not assigned to this consumer in generation %d; commit only currently assigned partitions"
                             .formatted(commit.getPartition(), commit.getTopic(), commit.getGeneration()));
         }
         if (commit.getOffset() > partition.sent) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "commit.offset: at most %d, what this consumer was sent, found %d"
+                    "commit.offset: expected at most %d, the end of the messages sent to this consumer, found %d"
                             .formatted(partition.sent, commit.getOffset()),
                     Map.of("field", "commit.offset"));
         }

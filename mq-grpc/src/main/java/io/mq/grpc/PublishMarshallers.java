@@ -90,7 +90,7 @@ final class PublishMarshallers {
             }
         }
         if (request == null) {
-            throw new InvalidBatchException("a request of PublishStream must have init or frame, this one has neither");
+            throw new InvalidBatchException("a PublishStream request must have init or frame, but this one has neither");
         }
         return request;
     }

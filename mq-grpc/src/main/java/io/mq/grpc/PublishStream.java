@@ -148,12 +148,12 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
 
     private void open(PublishStreamInit init) {
         if (isInitialised) {
-            throw invalid("init came twice; open another stream for another topic");
+            throw invalid("init was sent twice; open another stream for another topic");
         }
         isInitialised = true;
         hasProducer = init.getProducerId() != 0;
         isGathering = init.getGatherResults();
-        var whenStarted = session.startProducer(PublishStreamMessages.opening(init))
+        var unused = session.startProducer(PublishStreamMessages.opening(init))
                 .whenCompleteAsync((start, failure) -> started(init.getTopic(), start, failure), loop);
     }
 
@@ -172,7 +172,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
 
     private void requireOpen() {
         if (topic == null) {
-            throw invalid("the first request of a stream must be init, and its answer awaited");
+            throw invalid("the first request of a stream must be init; wait for its response before sending frames");
         }
     }
 
@@ -258,7 +258,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
             long pause = session.publishPauseNanos();
             isPausing = pause > 0;
             if (isPausing) {
-                var whenOver = timer.schedule(() -> loop.execute(this::goOn), pause, TimeUnit.NANOSECONDS);
+                var unused = timer.schedule(() -> loop.execute(this::goOn), pause, TimeUnit.NANOSECONDS);
             }
         }
         return isPausing;

@@ -30,7 +30,7 @@ final class PublishStreamMessages {
         if (init.hasAfterEpoch() && (init.getAfterEpoch() < 0 || init.getProducerId() == 0)) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "after_epoch: expected 0 or more, with a producer_id, found %d; leave it away to put an end to whatever there is"
+                    "after_epoch: expected 0 or more, together with a producer_id, found %d; omit it to fence all earlier streams of the producer"
                             .formatted(init.getAfterEpoch()),
                     Map.of("field", "after_epoch"));
         }

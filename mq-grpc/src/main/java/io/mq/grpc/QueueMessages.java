@@ -38,8 +38,8 @@ final class QueueMessages {
 
     static WorkRequest request(ConsumeInit init, String client) {
         ConsumeMessages.require(
-                init.getTopicsCount() == 1, "topics", "must name one topic in a queue group; open a stream for each");
-        ConsumeMessages.require(!init.hasShard(), "shard", "belongs to log groups; leave it unset");
+                init.getTopicsCount() == 1, "topics", "must name exactly one topic in a queue group; open a stream for each topic");
+        ConsumeMessages.require(!init.hasShard(), "shard", "applies only to log groups; leave it unset");
         return new WorkRequest(
                 init.getTopics(0),
                 init.getConsumerGroup(),

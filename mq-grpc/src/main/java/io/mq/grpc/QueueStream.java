@@ -75,12 +75,12 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
             }
             case SETTLE -> settle(request.getSettle().getSettlementsList());
             case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
-                throw Bounds.invalid("request", "must be one of init, credit and settle where ack_mode is QUEUE");
+                throw Bounds.invalid("request", "must be one of init, credit and settle when ack_mode is QUEUE");
         }
     }
 
     private void begin(ConsumeInit asked) {
-        ConsumeMessages.require(init == null, "init", "came twice; open another stream for another topic");
+        ConsumeMessages.require(init == null, "init", "was sent twice; open another stream for another topic");
         init = ConsumeMessages.named(asked, session);
         int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
         join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));

@@ -24,7 +24,7 @@ interface RawAnswer {
 
             @Override
             public RawAnswer parse(InputStream stream) {
-                throw new UnsupportedOperationException("a server only writes answers");
+                throw new UnsupportedOperationException("a server only writes responses");
             }
         };
     }

@@ -91,7 +91,7 @@ final class RawBytes implements Marshaller<InputStream> {
         } catch (IOException e) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
-                    "the message cannot be restored, it is not compressed as it says: " + e.getMessage(),
+                    "the message cannot be decompressed with its declared encoding: " + e.getMessage(),
                     Map.of("field", "request"));
         }
     }

@@ -89,7 +89,7 @@ final class SendBuffers {
             each.outlet.reset();
             LOG.log(
                     Level.INFO,
-                    "Ended a call whose client does not read: {0}",
+                    "Ended a call whose client is not reading responses: {0}",
                     memory.refusal().getMessage());
         }
     }

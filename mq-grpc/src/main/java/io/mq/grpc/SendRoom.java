@@ -79,7 +79,7 @@ final class SendRoom {
     }
 
     void startOn(ScheduledExecutorService scheduler) {
-        var untilShutdown = scheduler.scheduleWithFixedDelay(
+        var unused = scheduler.scheduleWithFixedDelay(
                 this::endStuck, CHECK_INTERVAL.toNanos(), CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -118,7 +118,7 @@ final class SendRoom {
         if (!stuck.isEmpty()) {
             LOG.log(
                     Level.INFO,
-                    "Clients that took nothing of a large message for {0} ms while others waited for its memory: ended {1} of their calls",
+                    "Some clients stopped reading a large message for {0} ms while other calls were waiting for memory: ended {1} of their calls",
                     limit.toMillis(),
                     stuck.size());
         }
@@ -259,7 +259,7 @@ final class SendRoom {
         boolean enter(int messageBytes) {
             List<Place> admitted;
             synchronized (SendRoom.this) {
-                if (state == State.ENDED || state == State.ADMITTED && bytes >= messageBytes) {
+                if (state == State.ENDED || (state == State.ADMITTED && bytes >= messageBytes)) {
                     return state == State.ADMITTED;
                 }
                 remove();

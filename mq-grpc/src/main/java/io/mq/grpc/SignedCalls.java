@@ -92,7 +92,7 @@ final class SignedCalls implements ServerInterceptor {
         }
         Context context = Context.current();
         PendingCall<Q> pending = new PendingCall<>();
-        var whenSignedIn = signedIn.whenCompleteAsync(
+        var unused = signedIn.whenCompleteAsync(
                 (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
         return pending;
     }

@@ -152,7 +152,7 @@ final class StandIn implements Supply, HomeLink.Member {
                 held.values().stream()
                         .filter(partition -> !partition.isConfirmed)
                         .forEach(this::giveUp);
-            case BATCHES, COMMITTED, RESPONSE_NOT_SET -> {}
+            case BATCHES, COMMITTED, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
 

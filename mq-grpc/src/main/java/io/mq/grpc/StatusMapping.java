@@ -123,7 +123,7 @@ final class StatusMapping {
         if (cause instanceof BrokerException refused) {
             return refused;
         }
-        LOG.log(Level.ERROR, "A call failed in a way that nobody expected", cause);
+        LOG.log(Level.ERROR, "A call failed with an unexpected error", cause);
         return BrokerException.of(Reason.INTERNAL, "internal error: " + cause);
     }
 

@@ -23,7 +23,7 @@ final class StoredBatches extends InputStream implements KnownLength, Drainable 
     private final byte[] before;
     private final ByteBuffer batches;
     private final byte[] behind;
-    private InputStream read;
+    private InputStream content;
 
     private StoredBatches(byte[] before, ByteBuffer batches, byte[] behind) {
         this.before = before;
@@ -79,13 +79,23 @@ final class StoredBatches extends InputStream implements KnownLength, Drainable 
 
     @Override
     public int read() throws IOException {
-        if (read == null) {
-            read = new SequenceInputStream(Collections.enumeration(List.of(
+        return content().read();
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        int count = content().readNBytes(target, offset, length);
+        return count == 0 && length > 0 ? -1 : count;
+    }
+
+    private InputStream content() {
+        if (content == null) {
+            content = new SequenceInputStream(Collections.enumeration(List.of(
                     new ByteArrayInputStream(before),
                     new ByteArrayInputStream(
                             batches.array(), batches.arrayOffset() + batches.position(), batches.remaining()),
                     new ByteArrayInputStream(behind))));
         }
-        return read.read();
+        return content;
     }
 }

@@ -109,15 +109,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Every call beside every kind of credentials. */
+/** Tests every call with every kind of credentials. */
 class AccessTest {
 
     private static final String ORDERS = "orders";
 
-    /** What each call is asked with. A call without a line here fails. */
+    /** The request to send for each method. The test fails for a method that has no entry. */
     private static final Map<String, Message> REQUESTS = requests();
 
-    /** For these it is enough to be known; lists leave out what the caller may not see. */
+    /** These calls require only authentication. Listings omit the items that the caller may not see. */
     private static final Set<String> FOR_EVERY_USER = Set.of(
             "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens");
 
@@ -303,7 +303,7 @@ class AccessTest {
                 .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
     }
 
-    /** What becomes of a call: OK at its first answer, or the status without one. */
+    /** Makes a call. Returns OK at the first response, or the final status if there is no response. */
     @SuppressWarnings("unchecked")
     private <Q, A> Code call(MethodDescriptor<Q, A> method, String authorization) throws Exception {
         Message request = REQUESTS.get(method.getBareMethodName());
@@ -335,7 +335,7 @@ class AccessTest {
             call.halfClose();
         }
         if (method.getBareMethodName().equals("Subscribe")) {
-            // Nothing comes while there is no message: a call that is let in stays open.
+            // There is no message to deliver, so an authorized call stays open without a response.
             answer.completeOnTimeout(Code.OK, 300, TimeUnit.MILLISECONDS);
         }
         Code code = answer.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -440,7 +440,7 @@ class AccessTest {
         server.queue().withInterceptors(signedIn("admin")).publish(large);
         long start = System.nanoTime();
         tail.await(2);
-        // The first is beyond the quota by half a second's worth; no clock here is exact.
+        // The first request exceeds the quota by half a second of traffic. The bound allows for inexact timers.
         assertThat(System.nanoTime() - start).isGreaterThan(200_000_000L);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class AddressedCallTest {
 
-    /** Notes what is asked for. */
+    /** Counts the messages that are requested from the call. */
     private static final class AskedCall extends ServerCall<InputStream, InputStream> {
 
         private int asked;
@@ -50,8 +50,8 @@ class AddressedCallTest {
     }
 
     /**
-     * A caller who signs in gets a listener late, and gRPC takes a message back once it has been handed over: one that came
-     * before there was somebody to read it would be lost, and with it the call.
+     * An authenticated call gets its listener late, and gRPC releases a message after delivering it. A request that
+     * arrived before the listener was installed would therefore be lost, and the call could never complete.
      */
     @Test
     void firstRequestIsAskedForOnceSomebodyListens() {

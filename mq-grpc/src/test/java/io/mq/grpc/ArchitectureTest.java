@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The arrows of the architecture page, as far as they begin or end in this module. */
+/** Enforces the dependency rules of the architecture page that involve this module. */
 @AnalyzeClasses(packages = "io.mq.grpc", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -40,7 +40,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("jakarta.."));
 
-    /** What lies below the broker is the broker's own affair. */
+    /** The layers below the broker are internal to it. */
     @ArchTest
     static final ArchRule theEdgeGoesThroughTheBroker = noClasses()
             .should()
@@ -51,7 +51,7 @@ class ArchitectureTest {
                     "io.mq.core.checkpoint..",
                     "io.mq.core.file.."));
 
-    /** What callers may do is asked there. */
+    /** Sessions perform the authorization checks, so calls must not bypass them. */
     @ArchTest
     static final ArchRule theEdgeReachesWhatTheBrokerHasThroughSessions = noClasses()
             .should()
@@ -71,8 +71,9 @@ class ArchitectureTest {
                                     .contains(call.getName())));
 
     /**
-     * A stage without an executor runs on the thread that completes its future, often the journal's, or on the common pool.
-     * The exceptions only hand over: to the event loop, or to the wait for memory. SignedCalls reads a finished future.
+     * A stage without an executor runs on the thread that completes its future, often the journal thread, or on the
+     * common pool. The exempt classes only hand work over to the event loop or wait for memory. The auth interceptor
+     * reads a future that is already complete.
      */
     @ArchTest
     static final ArchRule everyContinuationNamesItsExecutor = noClasses()

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a subscriber does not take stays on the disk. */
+/** Messages that a subscriber does not read stay on disk instead of accumulating in memory. */
 @Tag("slow")
 class BackPressureTest {
 
-    /** The smallest window that HTTP/2 starts with. */
+    /** The initial flow control window of HTTP/2. */
     private static final int WINDOW = 65_535;
 
-    /** gRPC takes a call for ready while less than this waits in it. */
+    /** gRPC considers a call ready while it has buffered fewer bytes than this. */
     private static final int READY_BYTES = 32 << 10;
 
     private static final int MESSAGE_BYTES = 1000;
 
-    /** One message is sent whole however little room there was for it, and one may be on its way. */
+    /** Allows two extra messages: one is sent whole even if the window is almost full, and one may be in transit. */
     private static final long SENT_UNREAD_MAX = (WINDOW + READY_BYTES) / MESSAGE_BYTES + 2;
 
     @RegisterExtension
@@ -97,7 +97,7 @@ class BackPressureTest {
     @Test
     void aThousandSubscribersThatNeverReadCostLittleAndDoNotSlowOneThatDoes() throws Exception {
         int slowOnes = 1000;
-        // With the client's half of each call, which runs here too and holds a whole window.
+        // This includes the client side of each call, which runs in this JVM and buffers a whole window.
         int bytesMaxEach = 256 << 10;
         server.createTopic("t", 1);
         server.fill("t", 2000, MESSAGE_BYTES);
@@ -140,7 +140,7 @@ class BackPressureTest {
         });
     }
 
-    /** Live objects, and the buffers that Netty has taken outside the heap. */
+    /** Returns the size of the live heap objects plus Netty's direct buffers. */
     private static long usedBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()

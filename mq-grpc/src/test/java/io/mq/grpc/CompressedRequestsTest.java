@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients may compress any request, with the codecs that gRPC names; that has nothing to do with compressed batches. */
+/** Clients may compress any request with the standard gRPC codecs. This is independent of batch compression. */
 @Tag("slow")
 class CompressedRequestsTest {
 
@@ -39,7 +39,7 @@ class CompressedRequestsTest {
     @RegisterExtension
     final ServerFixture front = ServerFixture.with().ledBy(leadership);
 
-    /** Where a client's call arrives. */
+    /** Whether a call reaches the leader directly or is forwarded by another node. */
     private enum Way {
         DIRECT,
         PASSED_ON
@@ -62,7 +62,7 @@ class CompressedRequestsTest {
                 .build();
     }
 
-    /** Half of it random, so that it stays large when it is compressed. */
+    /** Returns a text that is half random, so that it stays large when compressed. */
     private static String large() {
         StringBuilder text = new StringBuilder();
         new Random(7).ints(400 << 10, ' ', '~').forEach(text::appendCodePoint);
@@ -112,7 +112,7 @@ class CompressedRequestsTest {
         return server.newChannel(builder -> builder.compressorRegistry(compressors));
     }
 
-    /** The other codec that clients in Python, C++ and Node offer. */
+    /** Deflate is the other codec that the Python, C++ and Node clients offer. */
     @ParameterizedTest
     @EnumSource
     void deflateIsTakenToo(Way way) {
@@ -128,7 +128,7 @@ class CompressedRequestsTest {
     @ParameterizedTest
     @EnumSource
     void whatIsNotCompressedAsItSaysIsTheClientsFault(Way way) {
-        // Passes for gzip, and is plain.
+        // The request is labeled as gzip but is not compressed.
         ManagedChannel channel = compressing(at(way), "gzip", Function.identity());
         MessageQueueServiceBlockingStub queue = ServerFixture.queue(channel).withCompression("gzip");
 
@@ -149,7 +149,7 @@ class CompressedRequestsTest {
         assertThatCall(() -> queue.publish(Requests.message("t", "a").build())).hasCode(Code.RESOURCE_EXHAUSTED);
     }
 
-    /** Whatever is written, a field of 200 MiB goes out. */
+    /** Returns a stream that sends a 200 MiB field, regardless of the data written to it. */
     private static OutputStream zeros(OutputStream target) {
         try {
             OutputStream gzip = new java.util.zip.GZIPOutputStream(target);
@@ -171,7 +171,7 @@ class CompressedRequestsTest {
         }
     }
 
-    /** What counts is what the node has in memory, not what came over the wire. */
+    /** Flow control counts the decompressed size in memory, not the size on the wire. */
     @ParameterizedTest
     @EnumSource
     void publisherIsHeldUpByTheirRestoredSize(Way way) throws Exception {
@@ -193,7 +193,7 @@ class CompressedRequestsTest {
         }
     }
 
-    /** A small one must not count as if it were as large as any may be. */
+    /** A small compressed request must not be charged as if it had the maximum size. */
     @Test
     void manySmallOnesArePassedOnAtOnce() throws Exception {
         MessageQueueServiceBlockingStub queue = front.queue().withCompression("gzip");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What one client may do to the server's connections, and that others do not suffer from it. */
+/** Tests the limits on client connections, and that a client that exceeds them does not affect other clients. */
 class ConnectionLimitsTest {
 
     private static final String PUBLISH =
@@ -36,7 +36,7 @@ class ConnectionLimitsTest {
             "mq.grpc.calls-per-connection-max=" + CALLS_MAX,
             "mq.grpc.resets-per-connection-max=" + RESETS_MAX);
 
-    /** The clients' own connection counts as one. */
+    /** The fixture's shared connection counts towards the limit. */
     private void assertOthersGoOn() {
         assertThatCode(() -> server.queue().listTopics(ListTopicsRequest.getDefaultInstance()))
                 .doesNotThrowAnyException();
@@ -62,7 +62,7 @@ class ConnectionLimitsTest {
         assertOthersGoOn();
         for (int round = 0; round < 3; round++) {
             List<RawHttp2> full = new ArrayList<>();
-            // The server may learn a moment later that those of the round before are closed.
+            // The server may not have noticed yet that the connections of the previous iteration are closed.
             await().until(() -> {
                 tryToConnect().ifPresent(full::add);
                 return full.size() == CONNECTIONS_MAX - 1;
@@ -139,7 +139,7 @@ class ConnectionLimitsTest {
                 connection.beginCall(2 * call + 1, PUBLISH);
                 connection.reset(2 * call + 1);
             }
-            // Still served: what is one call too many is refused as ever.
+            // The connection is still served: a call over the limit is refused as usual.
             for (int call = RESETS_MAX; call <= RESETS_MAX + CALLS_MAX; call++) {
                 connection.beginCall(2 * call + 1, PUBLISH);
             }
@@ -148,7 +148,7 @@ class ConnectionLimitsTest {
         }
     }
 
-    /** Every 30 s, which is what the documentation has clients do, is far less. */
+    /** The documentation recommends a keepalive ping every 30 s, which is far less frequent. */
     @Test
     @Tag("slow")
     void clientMayAskOnceASecondWhetherTheServerIsThere() throws IOException {
@@ -183,7 +183,7 @@ class ConnectionLimitsTest {
                 connection.reset(2 * call + 1);
             }
         } catch (SocketException closedMeanwhile) {
-            // What the server said before is there to be read.
+            // The frames that the server sent earlier can still be read.
         }
         return connection.await(RawHttp2.GOAWAY);
     }

@@ -104,7 +104,7 @@ class ConsumeTest {
         assertThat(consumer.nextPayloads(4)).containsExactly("a0", "b0", "a1", "b1");
         assertNothingComes(consumer);
 
-        // One was taken too much.
+        // The last batch exceeded the credit by one message.
         consumer.credit(2, MUCH);
         assertThat(consumer.nextPayloads(2)).containsExactly("a2", "b2");
         assertNothingComes(consumer);
@@ -168,7 +168,7 @@ class ConsumeTest {
         Assigned moved = revoked.getPartition() == one.getPartition() ? one : other;
         await().during(Duration.ofMillis(300))
                 .until(() -> second.pending().stream().noneMatch(ConsumeResponse::hasAssigned));
-        // What it was sent may still be committed.
+        // The consumer may still commit the messages that it has received.
         assertThat(first.commit(moved, 1).getCommittedOffset()).isEqualTo(1);
         first.release(revoked);
 

@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A consumer's Consume call, written from the contract alone. */
+/** The client side of a Consume call, implemented from the protobuf contract alone. */
 final class Consumption extends Conversation<ConsumeRequest, ConsumeResponse> {
 
     private Consumption(boolean reads) {
         super(reads);
     }
 
-    /** A consumer that takes the first answer and no other. */
+    /** Opens a call that reads only the first response. */
     static Consumption openWithoutReading(MessageQueueServiceStub stub) {
         Consumption opened = new Consumption(false);
         var unused = stub.consume(opened);
@@ -40,14 +40,14 @@ final class Consumption extends Conversation<ConsumeRequest, ConsumeResponse> {
         return opened;
     }
 
-    /** A Join call, which has the same messages. */
+    /** Opens a Join call, which uses the same message types as Consume. */
     static Consumption openJoin(MessageQueueServiceStub stub) {
         Consumption opened = new Consumption(true);
         var unused = stub.join(opened);
         return opened;
     }
 
-    /** A member of a group that is ready and has no credit yet. */
+    /** Joins a group and waits until the stream is ready. The member has no credit yet. */
     static Consumption join(MessageQueueServiceStub stub, String group, String consumer, String... topics)
             throws InterruptedException {
         Consumption opened = open(stub);
@@ -103,7 +103,7 @@ final class Consumption extends Conversation<ConsumeRequest, ConsumeResponse> {
         return next(ConsumeResponse::hasBatches, ConsumeResponse::getBatches);
     }
 
-    /** The next response of a kind; those of other kinds before it are passed over. */
+    /** Returns the next response of the given kind, and skips responses of other kinds. */
     <T> T next(Predicate<ConsumeResponse> kind, Function<ConsumeResponse, T> part) throws InterruptedException {
         while (true) {
             ConsumeResponse response = next();
@@ -113,7 +113,7 @@ final class Consumption extends Conversation<ConsumeRequest, ConsumeResponse> {
         }
     }
 
-    /** Payloads of the next messages, so many of them. */
+    /** Returns the payloads of the next {@code count} messages. */
     List<String> nextPayloads(int count) throws InterruptedException, InvalidProtocolBufferException {
         List<String> payloads = new ArrayList<>();
         while (payloads.size() < count) {

@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A client's side of a call in which both sides send: keeps what it is sent and how it ends. */
+/** The client side of a bidirectional streaming call. Records the responses and the final status. */
 abstract class Conversation<Q, A> implements ClientResponseObserver<Q, A> {
 
     private final BlockingQueue<A> responses = new LinkedBlockingQueue<>();
@@ -22,7 +22,7 @@ abstract class Conversation<Q, A> implements ClientResponseObserver<Q, A> {
     private final boolean reads;
     private ClientCallStreamObserver<Q> call;
 
-    /** @param reads or takes the first answer and no other */
+    /** @param reads whether to read all responses; if false, only the first is read */
     Conversation(boolean reads) {
         this.reads = reads;
     }
@@ -46,7 +46,7 @@ abstract class Conversation<Q, A> implements ClientResponseObserver<Q, A> {
         return response;
     }
 
-    /** What has come and was not asked for yet. */
+    /** Returns the responses that have arrived but that the test has not taken yet. */
     List<A> pending() {
         return List.copyOf(responses);
     }

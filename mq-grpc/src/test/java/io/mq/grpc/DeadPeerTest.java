@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A client that is gone without a word is found out by asking it. */
+/** The server uses keepalive pings to detect a client that disappeared without closing its connection. */
 @Tag("slow")
 class DeadPeerTest {
 
@@ -55,7 +55,7 @@ class DeadPeerTest {
         }
     }
 
-    /** A connection that never says anything is no client, and is not kept either. */
+    /** The server also closes a connection that never sends anything. */
     private static void assertIsClosedByTheServer(Socket mute) throws IOException {
         mute.setSoTimeout((int) SLACK.toMillis());
         byte[] buffer = new byte[1024];
@@ -65,7 +65,7 @@ class DeadPeerTest {
         }
     }
 
-    /** gRPC asks every ten seconds at the most, whatever it is told. */
+    /** gRPC pings at most once every ten seconds, regardless of the configured interval. */
     @Test
     void keepaliveTimeThatWouldHaveNoEffectIsRefused() {
         assertThatThrownBy(() -> Configuration.read(

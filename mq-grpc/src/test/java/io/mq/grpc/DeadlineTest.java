@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Calls end when their caller has had enough, and the server takes no harm from it. */
+/** Calls end when their deadline expires or the client cancels them, without affecting the server. */
 class DeadlineTest {
 
     @RegisterExtension
@@ -96,11 +96,11 @@ class DeadlineTest {
                 server.subscribe(i % 2 == 0 ? Requests.reader("t") : Requests.member("t", "g", "c" + i))
                         .cancel();
             }
-            // A call that comes after them on the same connection.
+            // This call follows the earlier calls on the same connection, so the server handles it after them.
             server.publish("t", "y");
 
             await().until(() -> server.broker().status().subscriptions() == 0);
-            // The group may have been told where it begins before its members were gone.
+            // The group may still exist if its start offsets were stored before its members left.
             assertThat(server.broker().groups().names())
                     .allSatisfy(group -> assertThat(
                                     server.broker().groups().describe(group).members())

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The largest message of a server that nobody has configured. */
+/** Tests the maximum message size in the default configuration. */
 class DefaultLimitsTest {
 
     private static final int EIGHT_MIB = 8 << 20;

@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutionException;
 import org.assertj.core.api.AbstractAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** What a client can learn from a failed call. */
+/** Assertions on the error details that a client receives from a failed call. */
 final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRuntimeException> {
 
     private FailedCallAssert(StatusRuntimeException failure) {

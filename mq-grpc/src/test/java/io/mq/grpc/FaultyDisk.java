@@ -6,7 +6,7 @@ import io.mq.core.file.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The real disk, until it is told to hang or to break when the journal is forced. */
+/** Wraps the real disk, and can make the journal's fsync calls hang or fail. */
 final class FaultyDisk extends ForwardingDisk {
 
     private enum Fault {
@@ -25,24 +25,24 @@ final class FaultyDisk extends ForwardingDisk {
         super(disk);
     }
 
-    /** From now on, the journal's forces do not return. */
+    /** Makes subsequent journal fsync calls hang. */
     synchronized void holdForces() {
         fault = Fault.HANG;
     }
 
-    /** Mends the disk; what hung goes on. */
+    /** Clears the fault and resumes any hanging fsync calls. */
     synchronized void releaseForces() {
         fault = Fault.NONE;
         notifyAll();
     }
 
-    /** From now on, the journal's forces fail. */
+    /** Makes subsequent journal fsync calls fail. */
     synchronized void failForces() {
         fault = Fault.FAIL;
         notifyAll();
     }
 
-    /** Whether somebody waits for a force that does not return. */
+    /** Returns whether a thread is blocked in a hanging fsync call. */
     synchronized boolean isHanging() {
         return hanging > 0;
     }

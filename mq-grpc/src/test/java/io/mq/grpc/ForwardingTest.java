@@ -42,7 +42,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node that does not lead passes calls on to the one that does; its own broker has nothing to answer from. */
+/**
+ * A follower forwards calls to the leader. The follower's own broker is empty here, so it cannot supply the responses.
+ */
 @Tag("slow")
 class ForwardingTest {
 
@@ -266,7 +268,7 @@ class ForwardingTest {
         Frames frames = Frames.open(front.calls());
         frames.init("t", 0);
         leader.disk().holdForces();
-        // Far more than all windows on the way hold.
+        // This is far more data than all flow control windows along the path can hold.
         int sent = 200;
         for (int i = 0; i < sent; i++) {
             frames.send(0, ProducedBatches.of("x".repeat(256 << 10)));
@@ -345,11 +347,11 @@ class ForwardingTest {
             await().until(leader.disk()::isHanging);
             proxy.close();
 
-            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "not known");
+            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "outcome of the call is unknown");
         }
     }
 
-    /** Whoever only reads may ask again, and is not told to doubt anything. */
+    /** A read-only call is safe to retry, so its error does not report an unknown outcome. */
     @Test
     void brokenConnectionToTheLeaderChangesNothingForWhoOnlyReads() throws Exception {
         FreezableProxy proxy = FreezableProxy.to(leader.address());
@@ -364,7 +366,7 @@ class ForwardingTest {
 
             assertThatCall(call::get)
                     .hasReason(Reason.NOT_LEADER)
-                    .hasText("'n1'", "not known")
+                    .hasText("'n1'", "outcome of the call is unknown")
                     .saysWhenToRetry();
         }
     }

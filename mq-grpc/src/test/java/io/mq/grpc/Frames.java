@@ -30,7 +30,7 @@ final class Frames extends Conversation<PublishStreamRequest, PublishStreamRespo
         return opened;
     }
 
-    /** A call whose client takes the first answer and no other. */
+    /** Opens a call that reads only the first response. */
     static Frames openWithoutReading(MessageQueueServiceStub stub) {
         return open(stub, false);
     }
@@ -46,7 +46,7 @@ final class Frames extends Conversation<PublishStreamRequest, PublishStreamRespo
         return response.getReady();
     }
 
-    /** Sends a frame; answers its number. */
+    /** Sends a frame and returns its id. */
     long send(int partition, RecordBatch batch) {
         send(PublishStreamRequest.newBuilder()
                 .setFrame(PublishFrame.newBuilder()

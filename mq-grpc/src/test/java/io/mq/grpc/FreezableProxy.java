@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A network between a client and the server that can go dead: connections stay open, but nothing gets through. */
+/** A TCP proxy that can simulate a dead network: connections stay open, but no data gets through. */
 final class FreezableProxy implements Closeable {
 
     private final InetSocketAddress target;
@@ -34,7 +34,7 @@ final class FreezableProxy implements Closeable {
         return (InetSocketAddress) listening.getLocalSocketAddress();
     }
 
-    /** From now on, what either side sends is swallowed. */
+    /** Discards all subsequent data in both directions. */
     void freeze() {
         isFrozen = true;
     }
@@ -74,7 +74,7 @@ final class FreezableProxy implements Closeable {
                     try {
                         task.run();
                     } catch (IOException endOfConnection) {
-                        // Closed, by either side or by the end of the test.
+                        // The socket was closed by a peer or at the end of the test.
                     }
                 },
                 name);

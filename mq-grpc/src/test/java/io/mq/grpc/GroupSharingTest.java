@@ -21,16 +21,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The members of a group share a topic's partitions; each is read by one of them at a time. */
+/** The members of a group share a topic's partitions. Each partition is read by one member at a time. */
 class GroupSharingTest {
 
-    /** The API's promise for a cancelled call. */
+    /** The API guarantees that the partitions of a cancelled call are reassigned within this time. */
     private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
 
     @RegisterExtension
     final ServerFixture server = ServerFixture.with();
 
-    /** Who reads what, by the broker's own account. */
+    /** Returns the partitions assigned to each member, as reported by the broker. */
     private Map<String, List<Integer>> owners(String group) {
         Map<String, List<Integer>> owners = new HashMap<>();
         if (server.broker().groups().names().contains(group)) {
@@ -223,7 +223,7 @@ class GroupSharingTest {
 
         Tail last = server.subscribe(Requests.member("t", "g", "c"));
 
-        // The one before may have been sent m2 as well, for a first time.
+        // The previous member may also have received m2, as its first attempt.
         assertThat(last.await(2).get(0).getDeliveryAttempt()).isEqualTo(4);
         assertThat(last.messages().get(1).getDeliveryAttempt()).isBetween(1, 2);
         assertThat(server.subscribe(Requests.reader("t")).await(1).get(0).getDeliveryAttempt())

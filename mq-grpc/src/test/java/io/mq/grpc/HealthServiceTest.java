@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The server says of itself what is so. */
+/** The health service reports the actual state of the server. */
 class HealthServiceTest {
 
     private static final List<String> SERVICES = List.of("", "mq.MessageQueueService");

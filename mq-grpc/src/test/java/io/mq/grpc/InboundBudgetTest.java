@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that begin and do not go on. */
+/** Tests the memory budget for requests that stall after being partially sent. */
 class InboundBudgetTest {
 
     private static final int STREAMS = 40;
@@ -19,7 +19,7 @@ class InboundBudgetTest {
     @RegisterExtension
     final ServerFixture server = ServerFixture.with("mq.limits.in-flight-bytes-max=1MiB");
 
-    /** The beginning of a request that says it has a million bytes. */
+    /** Returns the start of a request whose declared length is one million bytes. */
     private static byte[] beginning() {
         return ByteBuffer.allocate(PIECE).put((byte) 0).putInt(1_000_000).array();
     }
@@ -33,10 +33,10 @@ class InboundBudgetTest {
                 int stream = 2 * i + 1;
                 client.beginCall(stream, "mq.MessageQueueService/" + method);
                 client.data(stream, beginning());
-                // Other calls are no larger than what is left, and go through.
+                // Other calls fit in the remaining budget and succeed.
                 assertThat(server.publish("t", "m" + i).getOffset()).isEqualTo(i);
             }
-            // 2.4 MB have begun to arrive, and 1 MiB may.
+            // The partial requests total 2.4 MB, and the budget is 1 MiB.
             for (int ended = 0; ended < STREAMS - (1 << 20) / PIECE - 1; ended++) {
                 assertThat(client.await(RawHttp2.HEADERS))
                         .as("end of call %d", ended)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A consumer that is a member by one call and reads by another, as it does in a cluster. */
+/** Tests a consumer that joins its group with one call and reads with another, as it does in a cluster. */
 class JoinTest {
 
     private static final ConsumeInit MEMBER =
@@ -112,7 +112,7 @@ class JoinTest {
         Consumption whole = Consumption.join(server.calls(), "h", "c", "t");
         whole.send(ConsumeRequest.newBuilder().setRead(at(0)).build());
 
-        assertThatEnd(member.awaitFailure()).hasText("belong to Consume");
+        assertThatEnd(member.awaitFailure()).hasText("valid only in Consume");
         assertThatEnd(whole.awaitFailure()).hasText("init.shard");
     }
 }

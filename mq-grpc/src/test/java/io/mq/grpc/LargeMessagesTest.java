@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A client that is told nothing takes messages of up to 4 MiB, and stops at the first larger one each time it comes. */
+/**
+ * By default, a gRPC client accepts messages of up to 4 MiB, and fails at the first larger message on every reconnect.
+ */
 class LargeMessagesTest {
 
     private static final int LARGE_BYTES = 5 << 20;
@@ -29,7 +31,7 @@ class LargeMessagesTest {
         var unused = server.queue()
                 .publish(Requests.message("t", new byte[LARGE_BYTES]).build());
         server.publish("t", "behind");
-        // A group is there as long as it has committed something.
+        // A committed offset keeps the group in existence while it has no members.
         server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
     }
 
@@ -44,7 +46,7 @@ class LargeMessagesTest {
         await().until(() -> server.broker().status().subscriptions() == 0);
     }
 
-    /** gRPC has its own to say of each call that is reset while it writes. */
+    /** Returns only mq's warnings, because gRPC logs its own for each call that is reset during a write. */
     private static List<String> warnings(LogRecorder log) {
         return log.texts().stream().filter(text -> text.startsWith("io.mq")).toList();
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What becomes of calls while leaders come and go. */
+/** Tests the outcome of calls during leader changes. */
 @Tag("slow")
 class LeaderChangeTest {
 
@@ -56,7 +56,7 @@ class LeaderChangeTest {
         return call;
     }
 
-    /** What was sent on the connection before is there when this is answered. */
+    /** Waits until the node has received all earlier requests on the connection, by sending a ping after them. */
     private void awaitTaken() {
         var unused = AdminServiceGrpc.newBlockingStub(node.channel()).ping(PingRequest.getDefaultInstance());
     }
@@ -115,7 +115,7 @@ class LeaderChangeTest {
         assertThatCall(() -> node.publish("t", "x"))
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
-                .hasText("no node leads")
+                .hasText("there is currently no leader")
                 .saysWhenToRetry();
         assertThatEnd(tail.awaitEnd()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
     }
@@ -176,8 +176,8 @@ class LeaderChangeTest {
 
             leadership.nobodyLeads();
 
-            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "not known");
-            assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasText("not known");
+            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "outcome of the call is unknown");
+            assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasText("outcome of the call is unknown");
         }
     }
 

@@ -28,7 +28,10 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Every limit of the configuration that a client can run into: what just fits is taken, one more is not. */
+/**
+ * Tests each configurable limit that a client can reach: a value at the limit is accepted, and a larger one is
+ * rejected.
+ */
 class LimitsTest {
 
     @RegisterExtension
@@ -305,8 +308,8 @@ class LimitsTest {
         for (int i = 0; i < 12; i++) {
             calls.add(server.futures().publish(request));
         }
-        // Two fit into half of the journal's mebibyte, and five wait in that of the requests; fewer, if some arrive
-        // together. No further call is refused once all the open ones have arrived whole.
+        // Two calls fit in half of the journal's 1 MiB budget, and five wait in the 1 MiB request budget (fewer if some
+        // arrive concurrently). No further call is refused once all open requests have been fully received.
         await().during(Duration.ofMillis(300)).until(() -> {
             long open = calls.stream().filter(call -> !call.isDone()).count();
             return open <= 7 && requests.used() == (open - 2) * request.getSerializedSize();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Where a server listens, and what it says where it cannot. */
+/** Tests the server's listen addresses, and the error when it cannot bind to one. */
 class ListenTest {
 
     @RegisterExtension
@@ -132,7 +132,7 @@ class ListenTest {
                         () -> GrpcServer.start(at(server.address()), server.broker(), server.sessions(), NodeTls.NONE))
                 .isInstanceOf(StartupException.class);
 
-        // A thread that has ended its last task may take a moment to be gone.
+        // A thread may take a moment to exit after its last task.
         await().untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
     }
 

@@ -7,7 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Keeps what anybody logs, mq itself and the libraries that it uses. */
+/** Records the log messages of mq and of its libraries. */
 final class LogRecorder extends Handler implements AutoCloseable {
 
     private final Logger root = Logger.getLogger("");
@@ -22,7 +22,7 @@ final class LogRecorder extends Handler implements AutoCloseable {
         return new LogRecorder(Level.WARNING);
     }
 
-    /** What was logged so far, with who logged it. */
+    /** Returns the messages logged so far, each with its logger name. */
     List<String> texts() {
         return List.copyOf(texts);
     }

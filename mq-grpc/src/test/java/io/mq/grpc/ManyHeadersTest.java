@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Very many headers reach clients whole, without becoming objects on the server. */
+/** A message with very many headers reaches clients intact, and the server does not decode the headers into objects. */
 class ManyHeadersTest {
 
     @RegisterExtension

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients whose calls are legal one by one, and together want more memory than the node has. */
+/** Tests calls that are individually within the limits, but together need more memory than the node has. */
 class MemoryBudgetTest {
 
     /** Leaves 4 MiB for unsent responses. */
@@ -89,7 +89,7 @@ class MemoryBudgetTest {
             client.ping();
             client.awaitPong();
 
-            // Less than gRPC's 32 KiB for each stream, but more than the share for all.
+            // This is below gRPC's 32 KiB per stream, but all streams together exceed the memory share.
             server.fill("t", 25, 1000);
 
             await().until(() -> buffers.used() > buffers.limit() / 4);
@@ -162,7 +162,7 @@ class MemoryBudgetTest {
             calls.add(server.futures().publish(request));
             await().until(() -> journal.used() > calls.size() * 1_000_000L);
         }
-        // This leaves the journal no room for another.
+        // This leaves too little of the journal's memory budget for another request.
         journal.charge(journal.limit() / 2);
 
         Future<PublishResponse> cancelled = server.futures().publish(request);

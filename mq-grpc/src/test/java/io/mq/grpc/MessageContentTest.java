@@ -16,14 +16,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever goes in comes out, byte for byte, up to the limits and not a byte beyond them. */
+/** Message content is delivered byte for byte as published, and the size limits are exact. */
 class MessageContentTest {
 
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int HEADER_BYTES_MAX = 64 << 10;
     private static final int KEY_BYTES_MAX = 64 << 10;
 
-    /** What a call's frame may have beyond the largest message. */
+    /** The number of bytes by which a gRPC frame may exceed the maximum message size. */
     private static final int FRAME_OVERHEAD = 1 << 20;
 
     @RegisterExtension

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rule for names, wherever a client may give one. */
+/** Tests name validation in every call that accepts a name. */
 @Tag("slow")
 class NamesTest {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a group commits is the next offset that it reads. */
+/** A group's committed offset is the next offset that it reads. */
 class OffsetsTest {
 
     @RegisterExtension

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class PingStreamTest {
 
-    /** The smallest window that HTTP/2 starts with. */
+    /** The initial flow control window of HTTP/2. */
     private static final int WINDOW = 65_535;
 
     private static final int PAYLOAD_BYTES = 1000;
 
-    /** Several times what the windows of both directions and gRPC's own buffers hold. */
+    /** Several times the capacity of the flow control windows in both directions plus gRPC's buffers. */
     private static final int MORE_THAN_FIT = 5000;
 
     @RegisterExtension
@@ -61,7 +61,7 @@ class PingStreamTest {
             echo.send(i);
         }
 
-        // Were it read from, all requests would have left the client within a moment.
+        // If the server were still reading, the client would quickly send all requests and become ready again.
         await().during(Duration.ofMillis(500)).until(() -> !echo.call.isReady());
         assertThat(AdminServiceGrpc.newBlockingStub(server.channel())
                         .ping(PingRequest.getDefaultInstance())
@@ -106,7 +106,7 @@ class PingStreamTest {
         return IntStream.range(0, end).boxed().toList();
     }
 
-    /** A client's PingStream call: keeps its answers and how it ends. */
+    /** The client side of a PingStream call. Records the responses and the final status. */
     private static final class Echo implements ClientResponseObserver<PingRequest, PingResponse> {
 
         private final boolean isReading;

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Makes batches as a client in any language would: from the contract, with nothing of mq's own code. */
+/** Builds batches as a client in any language would: from the protobuf contract, without using mq's batch code. */
 final class ProducedBatches {
 
     static final int MAGIC = 0x0142514D;
@@ -51,19 +51,19 @@ final class ProducedBatches {
                 .setRecords(region);
     }
 
-    /** Compressed with ZSTD. */
+    /** Returns a batch that is compressed with ZSTD. */
     static RecordBatch compressed(String... payloads) {
         ByteString plain = of(payloads).getRecords();
         return sealed(payloads.length, 2, ByteString.copyFrom(Zstd.compress(plain.toByteArray())), plain.size())
                 .build();
     }
 
-    /** What says that it is compressed with ZSTD and is not; nothing but a look into it tells. */
+    /** Returns a batch that falsely declares ZSTD compression. Only decompressing it reveals the error. */
     static RecordBatch notCompressed() {
         return sealed(3, 2, ByteString.copyFromUtf8("this is not ZSTD"), 100).build();
     }
 
-    /** The batch that a producer with a number sends. */
+    /** Returns a batch from an idempotent producer. */
     static RecordBatch numbered(long producerId, int epoch, int sequence, String... payloads) {
         return builder(payloads)
                 .setProducerId(producerId)

@@ -53,7 +53,7 @@ class PublishBatchTest {
         assertThat(server.subscribe(Requests.reader("t")).awaitTexts(3)).containsExactly("a", "b", "c");
     }
 
-    /** Subscribe inflates what a producer has compressed. */
+    /** Subscribe decompresses the batches that a producer has compressed. */
     @Test
     void compressedBatchesReachSubscribersAsMessages() {
         Records records = Records.newBuilder()
@@ -74,7 +74,7 @@ class PublishBatchTest {
                 .containsExactly("a", "b".repeat(1000), "a", "b".repeat(1000));
     }
 
-    /** Unless the topic asks for it, nobody looks into a compressed batch before a reader does. */
+    /** The broker does not validate a compressed batch before storing it, unless the topic is configured to do so. */
     @Test
     void compressedBatchThatIsNoneDoesNotStopSubscribers() {
         publish(ProducedBatches.of("before"));

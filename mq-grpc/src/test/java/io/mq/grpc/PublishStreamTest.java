@@ -32,7 +32,7 @@ class PublishStreamTest {
 
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
 
-    /** With the five bytes that gRPC puts before it. */
+    /** Includes gRPC's five-byte message prefix. */
     private static final int RESULT_BYTES_MIN = 22;
 
     private static final int RESULTS_UNREAD_MAX =
@@ -222,7 +222,7 @@ class PublishStreamTest {
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
         RecordBatch damaged = numbered(ProducedBatches.notCompressed(), epoch, 0);
         RecordBatch good = numbered(ProducedBatches.compressed("a", "b"), epoch, 0);
-        // The stream is open by now: what is altered counts from the next frame on.
+        // The stream is already open. The new setting applies from the next frame.
         var unused = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName("t")
@@ -234,8 +234,8 @@ class PublishStreamTest {
         assertThat(result.getFailed().getCode()).isEqualTo(Code.INVALID_ARGUMENT.value());
         assertThat(result.getFailed().getReason()).isEqualTo(Reason.INVALID_BATCH.name());
         assertThat(result.getFailed().getRetryable()).isFalse();
-        assertThat(result.getFailed().getMessage()).contains("batch.records cannot be restored from ZSTD", "'t'");
-        // Its number in the producer's sequence is free still.
+        assertThat(result.getFailed().getMessage()).contains("batch.records cannot be decompressed from ZSTD", "'t'");
+        // The rejected batch did not use up its sequence number.
         assertThat(frames.publish(0, good).getWritten().getBaseOffset()).isZero();
         assertThat(stored(0, 2)).containsExactly("a", "b");
     }
@@ -339,7 +339,7 @@ class PublishStreamTest {
             sent.add(batch);
             frames.send(0, batch);
         }
-        // 30 MB have been sent and the client's own buffers hold what the server does not take.
+        // The client has sent 30 MB, and buffers the part that the server does not read.
         await().until(() -> !frames.call().isReady());
         assertThat(frames.hasResults()).isFalse();
         server.disk().releaseForces();
@@ -358,7 +358,7 @@ class PublishStreamTest {
         for (int i = 0; i < count; i++) {
             frames.send(0, ProducedBatches.of("m"));
         }
-        // The window would hold all their bytes, and the client's own buffers would be empty.
+        // These frames all fit in the byte window, so the client would become ready if only bytes were limited.
         await().during(Duration.ofMillis(500)).until(() -> !frames.call().isReady());
         server.disk().releaseForces();
         for (int i = 0; i < count; i++) {

@@ -83,7 +83,7 @@ class PublishTest {
         assertThat(server.publish("t", "a").getMessageId()).isNotEqualTo(old.getMessageId());
     }
 
-    /** As Kafka's Utils.toPositive(Utils.murmur2(key)) % partitions; the hashes are those of Kafka's own UtilsTest. */
+    /** Matches Kafka's Utils.toPositive(Utils.murmur2(key)) % partitions. The hashes come from Kafka's UtilsTest. */
     @ParameterizedTest
     @CsvSource({
         "21, -973932308",

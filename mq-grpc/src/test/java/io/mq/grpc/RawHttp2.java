@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A client that speaks HTTP/2 frame by frame, so that it can do what no honest client does. Source: RFC 9113. */
+/** A client that sends raw HTTP/2 frames, so that tests can simulate misbehaving clients. Source: RFC 9113. */
 final class RawHttp2 implements Closeable {
 
     static final int RST_STREAM = 0x3;
@@ -61,7 +61,7 @@ final class RawHttp2 implements Closeable {
         return connection;
     }
 
-    /** Waits until the server has said what it takes. */
+    /** Waits for the server's SETTINGS frame. */
     RawHttp2 awaitSettings() throws IOException {
         Frame frame = read().orElseThrow();
         while (frame.type != SETTINGS || frame.flags == ACK) {
@@ -71,19 +71,19 @@ final class RawHttp2 implements Closeable {
         return this;
     }
 
-    /** Begins a call, and sends nothing of its request. */
+    /** Starts a call by sending only its headers. */
     void beginCall(int stream, String method) throws IOException {
         send(HEADERS, END_HEADERS, stream, headers(method));
     }
 
-    /** Sends some bytes of a call's request, which does not end with them. */
+    /** Sends request bytes without ending the stream. */
     void data(int stream, byte[] bytes) throws IOException {
         for (int at = 0; at < bytes.length; at += FRAME_BYTES_MAX) {
             send(DATA, 0, stream, Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + FRAME_BYTES_MAX)));
         }
     }
 
-    /** Says that no further request follows. */
+    /** Half-closes the stream. */
     void endRequest(int stream) throws IOException {
         send(DATA, END_STREAM, stream, new byte[0]);
     }
@@ -92,12 +92,12 @@ final class RawHttp2 implements Closeable {
         send(RST_STREAM, 0, stream, ByteBuffer.allocate(4).putInt(CANCEL).array());
     }
 
-    /** Asks whether the server is there, who answers with a frame of the same type. */
+    /** Sends a PING frame, which the server acknowledges with another PING frame. */
     void ping() throws IOException {
         send(PING, 0, 0, new byte[8]);
     }
 
-    /** The types of the frames that come before the answer to {@link #ping}. */
+    /** Returns the types of the frames that arrive before the acknowledgement of {@link #ping}. */
     List<Integer> awaitPong() throws IOException {
         List<Integer> types = new ArrayList<>();
         Frame frame = read().orElseThrow();
@@ -108,7 +108,7 @@ final class RawHttp2 implements Closeable {
         return types;
     }
 
-    /** Waits for a frame of a type; empty where the server closes the connection before. */
+    /** Waits for a frame of the given type. Returns empty if the server closes the connection first. */
     Optional<Frame> await(int type) throws IOException {
         Optional<Frame> frame = read();
         while (frame.isPresent() && frame.get().type != type) {
@@ -141,7 +141,7 @@ final class RawHttp2 implements Closeable {
         socket.getOutputStream().flush();
     }
 
-    /** As RFC 7541 writes them without a table of its own: literals, and indexes into the static table. */
+    /** Encodes the request headers with HPACK (RFC 7541), using only literals and the static table. */
     private static byte[] headers(String method) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.write(0x83); // :method POST

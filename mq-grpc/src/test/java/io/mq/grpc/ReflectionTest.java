@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client without a proto file learns everything from the server. */
+/** A client without the proto files can discover the whole API through server reflection. */
 class ReflectionTest {
 
     private static final String[] SERVICES = {
@@ -42,7 +42,7 @@ class ReflectionTest {
         return answer(request, ServerReflectionGrpc.newStub(server.channel())::serverReflectionInfo);
     }
 
-    @SuppressWarnings("deprecation") // Clients of the older protocol are still about.
+    @SuppressWarnings("deprecation") // Some clients still use the older reflection protocol.
     private io.grpc.reflection.v1alpha.ServerReflectionResponse ask(
             io.grpc.reflection.v1alpha.ServerReflectionRequest request) {
         return answer(
@@ -50,7 +50,7 @@ class ReflectionTest {
                 io.grpc.reflection.v1alpha.ServerReflectionGrpc.newStub(server.channel())::serverReflectionInfo);
     }
 
-    /** Sends one request and waits for the one answer. */
+    /** Sends one request and waits for its response. */
     private static <Q, A> A answer(Q request, Function<StreamObserver<A>, StreamObserver<Q>> call) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         StreamObserver<Q> requests = call.apply(new StreamObserver<>() {

@@ -10,7 +10,7 @@ import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 
-/** Requests as clients build them, with what most tests do not care about left out. */
+/** Builds requests, with defaults for the fields that most tests do not need. */
 final class Requests {
 
     static final StartPosition LATEST =
@@ -30,7 +30,7 @@ final class Requests {
         return PublishRequest.newBuilder().setTopic(topic).setPayload(ByteString.copyFrom(payload));
     }
 
-    /** A reader on its own. */
+    /** Returns a request to subscribe without a consumer group. */
     static SubscribeRequest reader(String topic) {
         return SubscribeRequest.newBuilder().setTopic(topic).build();
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A group is moved while its consumers are connected. */
+/** Tests seeking a group while its consumers are connected. */
 class SeekTest {
 
     private static final StartPosition EARLIEST =
@@ -70,7 +70,7 @@ class SeekTest {
         commit(4);
     }
 
-    /** The messages are so large that no more than one of them is under way. */
+    /** The messages are so large that at most one is in flight. */
     @Test
     void lateCommitOfWhatWasSentBeforeIsAborted() {
         server.createTopic("large", 1);

@@ -44,13 +44,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A real gRPC server over a real broker on the real disk, for the length of a test, and clients of it. */
+/**
+ * Runs a real gRPC server and broker on the real disk for the duration of a test, and creates clients for the server.
+ */
 final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
 
-    /** Longer than anything takes on a busy machine: reaching it is a failure, never a pass. */
+    /** Longer than any operation takes on a busy machine. Reaching this timeout always fails the test. */
     static final int TIMEOUT_SECONDS = 30;
 
-    /** Small files, so that a server starts at once; everything else is as by default. */
+    /** Uses small files so that the server starts quickly. All other settings keep their defaults. */
     private static final Map<String, String> SETTINGS = Map.of(
             NodeSettings.ADDR.key(), "127.0.0.1:0",
             StorageSettings.JOURNAL_FILE_BYTES.key(), "4MiB",
@@ -89,13 +91,13 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         return fixture;
     }
 
-    /** Has its memory budget be that of another heap. */
+    /** Sets the heap size from which the memory budget is derived. */
     ServerFixture withHeapBytes(long bytes) {
         heapBytes = bytes;
         return this;
     }
 
-    /** Has it be a node of a cluster of whose leader it knows what it is told. */
+    /** Makes the server act as a cluster node that gets its leader information from {@code newLeadership}. */
     ServerFixture ledBy(Leadership newLeadership) {
         leadership = newLeadership;
         return this;
@@ -108,7 +110,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         start();
     }
 
-    /** Starts a broker and its server over the data that is there. */
+    /** Starts the broker and its server on the existing data directory. */
     void start() {
         Configuration configuration = configuration();
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
@@ -142,7 +144,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         disk.deleteTree(directory);
     }
 
-    /** Closes clients, server and broker in good order. */
+    /** Closes the clients, the server and the broker, in that order. */
     void stop() throws IOException {
         channels.forEach(ManagedChannel::shutdownNow);
         channels.clear();
@@ -182,12 +184,12 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         return server.addresses().get(0);
     }
 
-    /** The channel that all clients below share. */
+    /** Returns the channel that the fixture's stubs share. */
     ManagedChannel channel() {
         return channel;
     }
 
-    /** A connection of its own. */
+    /** Opens a separate connection to the server. */
     ManagedChannel newChannel() {
         return newChannel(address(), builder -> {});
     }
@@ -196,7 +198,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         return newChannel(address(), options);
     }
 
-    /** A connection to where something stands in front of the server. */
+    /** Opens a connection to the given address, for example to a proxy in front of the server. */
     ManagedChannel newChannel(InetSocketAddress address, Consumer<NettyChannelBuilder> options) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
@@ -224,7 +226,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         return MessageQueueServiceGrpc.newStub(channel);
     }
 
-    /** A subscriber that takes all it is sent. */
+    /** Opens a subscription that reads all messages as they arrive. */
     Tail subscribe(SubscribeRequest request) {
         return Tail.reading(calls(), request);
     }
@@ -237,7 +239,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
         return queue().publish(Requests.message(topic, payload).build());
     }
 
-    /** Publishes so many messages of such a size, without waiting for one before sending the next. */
+    /** Publishes the given number of messages, without waiting for each response before sending the next. */
     void fill(String topic, int messages, int bytesEach) throws Exception {
         var request = Requests.message(topic, new byte[bytesEach]).build();
         List<Future<PublishResponse>> answers = new ArrayList<>();

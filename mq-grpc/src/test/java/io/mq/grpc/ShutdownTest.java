@@ -36,11 +36,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server that is closed finishes what it has begun, and leaves nothing behind. */
+/** At shutdown, the server finishes the calls in progress and releases all its resources. */
 @Tag("slow")
 class ShutdownTest {
 
-    /** The fixture's mq.shutdown-grace, and what closing may take beside it on a busy machine. */
+    /** The fixture's mq.shutdown-grace. {@code SLACK} is the extra time that shutdown may take on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private static final Duration SLACK = Duration.ofSeconds(6);
@@ -149,7 +149,7 @@ class ShutdownTest {
 
         server.stop();
 
-        // A thread that has ended its last task may take a moment to be gone.
+        // A thread may take a moment to exit after its last task.
         await().untilAsserted(() -> assertThat(threadsOfMq()).isEmpty());
     }
 
@@ -223,7 +223,7 @@ class ShutdownTest {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(GRACE);
     }
 
-    /** Such calls are open for as long as their clients are: monitoring, load balancers, consoles, long polls. */
+    /** Monitoring tools, load balancers, consoles and long polls keep such calls open indefinitely. */
     @Test
     void callsThatMayStayOpenForEverDoNotHoldTheClose() throws Exception {
         server.createTopic("t", 1);
@@ -255,7 +255,7 @@ class ShutdownTest {
                 .isZero();
     }
 
-    /** How calls end that do not end by themselves. */
+    /** Records the final status of long-lived calls. */
     private static final class Ends {
 
         private final AtomicInteger answered = new AtomicInteger();
@@ -319,7 +319,7 @@ class ShutdownTest {
                     server.subscribe(Requests.reader("t"));
                 }
                 await().until(() -> server.broker().status().subscriptions() == 20);
-                // The clients go first, at once followed by the server and the broker.
+                // This closes the clients first, and the server and the broker immediately afterwards.
                 server.stop();
                 server.start();
             }

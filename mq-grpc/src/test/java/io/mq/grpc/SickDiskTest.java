@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What clients are told when the disk is damaged or nearly full. */
+/** Tests the errors that clients receive when stored data is corrupt or the disk is nearly full. */
 class SickDiskTest {
 
-    /** What is read comes from the disk. */
+    /** The tail cache is disabled, so all reads go to the disk. */
     @RegisterExtension
     final ServerFixture server = ServerFixture.with("mq.delivery.tail-bytes-max=0");
 
-    /** No disk has as much free as this asks for. */
+    /** This server requires more free space than the disk has. */
     @RegisterExtension
     final ServerFixture full = ServerFixture.with("mq.storage.free-bytes-min=1024GiB");
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that do not read large messages, beside others that do. The server has memory for two at a time. */
+/**
+ * Tests clients that stop reading large messages while others keep reading. The server has memory for two such
+ * messages.
+ */
 @Tag("slow")
 class SlowReadersTest {
 
@@ -40,7 +43,7 @@ class SlowReadersTest {
         }
     }
 
-    /** Clients with connections of their own, so that none is in another's way there. */
+    /** Returns a client with its own connection, so that clients do not block each other through flow control. */
     private MessageQueueServiceStub client() {
         return MessageQueueServiceGrpc.newStub(server.newChannel());
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A group member that takes nothing while messages wait for it has to make room. */
+/** A group member loses its partitions if it stops reading while messages are waiting for it. */
 @Tag("slow")
 class StalledMemberTest {
 
@@ -57,7 +57,7 @@ class StalledMemberTest {
         for (int taken = 1; taken <= 60; taken++) {
             slow.take(1);
             slow.await(taken);
-            // Longer in all than the stall timeout, which each message by itself is far from.
+            // The total delay exceeds the stall timeout, but the delay for each message is far below it.
             await().pollDelay(Duration.ofMillis(20)).until(() -> true);
         }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Errors leave as the API's table has them. */
+/** Errors map to the gRPC statuses that the API documentation lists. */
 class StatusMappingTest {
 
     private static final Map<Reason, Code> TABLE = new EnumMap<>(Map.ofEntries(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A subscription is a live tail: what is stored, then what arrives. */
+/** A subscription delivers the stored messages first, and then new messages as they arrive. */
 class SubscribeTest {
 
     @RegisterExtension
@@ -83,7 +83,7 @@ class SubscribeTest {
         Tail reader = server.subscribe(Requests.reader("t", Requests.LATEST));
         await().until(() -> ownersPosition("g").getAsLong() == 3);
 
-        // A reader of its own cannot be asked how far it is, so it is sent something until it gets something.
+        // The position of a subscriber without a group cannot be queried, so publish until it receives a message.
         await().until(() -> {
             server.publish("t", "new");
             return reader.count() > 0;
@@ -150,7 +150,7 @@ class SubscribeTest {
                 .isZero();
     }
 
-    /** Publishes until the broker's clock has moved on. */
+    /** Publishes until the broker's clock has advanced. */
     private PublishResponse publishLaterThan(PublishResponse earlier) {
         PublishResponse later = server.publish("t", "later");
         while (later.getTimestamp().equals(earlier.getTimestamp())) {

@@ -6,7 +6,7 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Says of a node's cluster what a test wants to be so; at first, that nobody leads. */
+/** Leader information that the test controls. Initially there is no leader. */
 final class SwitchedLeadership extends KnownLeadership {
 
     void nobodyLeads() {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 
-/** An open Subscribe call: keeps what it is sent and how it ends. */
+/** An open Subscribe call. Records the received messages and the final status. */
 final class Tail implements ClientResponseObserver<SubscribeRequest, Message> {
 
     private final boolean isReading;
@@ -25,12 +25,12 @@ final class Tail implements ClientResponseObserver<SubscribeRequest, Message> {
         this.isReading = isReading;
     }
 
-    /** Takes messages as they come. */
+    /** Opens a subscription that reads messages as they arrive. */
     static Tail reading(MessageQueueServiceStub stub, SubscribeRequest request) {
         return open(stub, request, new Tail(true));
     }
 
-    /** Takes no messages until it is told to. */
+    /** Opens a subscription that reads no messages until {@link #take} is called. */
     static Tail notReading(MessageQueueServiceStub stub, SubscribeRequest request) {
         return open(stub, request, new Tail(false));
     }
@@ -65,7 +65,7 @@ final class Tail implements ClientResponseObserver<SubscribeRequest, Message> {
         end = Status.OK.asRuntimeException();
     }
 
-    /** Takes so many messages more. */
+    /** Requests {@code count} more messages. */
     void take(int count) {
         call.request(count);
     }
@@ -90,7 +90,7 @@ final class Tail implements ClientResponseObserver<SubscribeRequest, Message> {
         return messages().stream().map(Requests::text).toList();
     }
 
-    /** Waits until so many messages have come in all, and answers all that have. */
+    /** Waits until at least {@code count} messages have arrived in total, and returns all received messages. */
     List<Message> await(int count) {
         waitUntil("message " + count, () -> count() >= count || end != null);
         if (count() < count) {
@@ -107,7 +107,7 @@ final class Tail implements ClientResponseObserver<SubscribeRequest, Message> {
         return Optional.ofNullable(end);
     }
 
-    /** Waits for the end of the call and answers its status. */
+    /** Waits for the call to end and returns its status. */
     StatusRuntimeException awaitEnd() {
         waitUntil("end of the subscription", () -> end != null);
         return end;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Google's own helpers say what is a time and a time span in protobuf. */
+/** Uses Google's protobuf utilities as the reference for valid timestamps and durations. */
 class TimesTest {
 
     private static Timestamp timestamp(long seconds, int nanos) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is served with TLS, who without, and who not at all. */
+/** Tests which clients are accepted with TLS, which are accepted in plaintext, and which are rejected. */
 class TlsTest {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";
@@ -28,7 +28,7 @@ class TlsTest {
 
     private final SwitchedLeadership leadership = new SwitchedLeadership();
 
-    /** Shows clients another certificate than the other nodes. */
+    /** This server presents one certificate to clients and a different one to other nodes. */
     @RegisterExtension
     final ServerFixture server = ServerFixture.with(
             "mq.tls.certificate=" + files.file("server.pem"),
@@ -37,7 +37,7 @@ class TlsTest {
             "mq.cluster.tls.keystore=" + files.file("node.both"),
             "mq.cluster.tls.truststore=" + files.file("nodes.pem"));
 
-    /** A node that follows the one above, and whose clients have no TLS yet. */
+    /** A follower of {@code server} whose clients do not use TLS yet. */
     @RegisterExtension
     final ServerFixture follower = ServerFixture.with(
                     "mq.tls.certificate=" + files.file("server.pem"),
@@ -57,7 +57,8 @@ class TlsTest {
         files.certificate("node", "nodes", KEY, "subjectAltName=IP:127.0.0.1");
         files.join("node.both", "node.pem", "node.key");
         files.certificate("known", "clients", KEY, "extendedKeyUsage=clientAuth");
-        // Who has one of an authority of another name does not even show it.
+        // The impostor CA needs the same name, because a client does not present a certificate from a CA with another
+        // name.
         OpenSsl impostor = OpenSsl.in(directory.resolve("impostor"));
         impostor.authority("clients");
         impostor.certificate("known", "clients", KEY, "extendedKeyUsage=clientAuth");

@@ -308,7 +308,7 @@ class TopicsTest {
         await().untilAsserted(() -> assertThat(storedBytes()).isZero());
     }
 
-    /** What all segments of all topics take on the disk. */
+    /** Returns the total size on disk of the segments of all topics. */
     private long storedBytes() throws IOException {
         try (Stream<Path> files =
                 Files.walk(server.directory().resolve("shards").resolve("0").resolve("topics"))) {

@@ -37,11 +37,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A request that is no message is its sender's fault, in every call, and nothing that the server's log need know of. */
+/** In every call, a malformed request is reported as a client error and is not logged by the server. */
 @Tag("slow")
 class UnreadableRequestsTest {
 
-    /** A number that does not end. */
+    /** An unterminated varint. */
     private static final byte[] NO_MESSAGE = {(byte) 0x80};
 
     private final SwitchedLeadership leadership = new SwitchedLeadership();
@@ -58,7 +58,7 @@ class UnreadableRequestsTest {
         server.createTopic("t", 1);
     }
 
-    @SuppressWarnings("deprecation") // Clients of the older reflection protocol are still about.
+    @SuppressWarnings("deprecation") // Some clients still use the older reflection protocol.
     static Stream<MethodDescriptor<?, ?>> methods() {
         return Stream.of(
                         MessageQueueServiceGrpc.getServiceDescriptor(),
@@ -84,7 +84,7 @@ class UnreadableRequestsTest {
         }
     }
 
-    /** Sends these bytes as the only request; answers how the call ends. */
+    /** Sends these bytes as the only request, and returns the call's final status. */
     static StatusRuntimeException end(Channel channel, MethodDescriptor<?, ?> method, byte[] request)
             throws InterruptedException {
         CompletableFuture<Void> end = new CompletableFuture<>();
@@ -135,7 +135,7 @@ class UnreadableRequestsTest {
         }
     }
 
-    /** Latin-1, in the field of that number. */
+    /** Returns a message with Latin-1 text in the given field. */
     private static byte[] latin1(int field) {
         return new byte[] {(byte) (field << 3 | 2), 3, 'g', (byte) 0xFC, 'n'};
     }
@@ -159,7 +159,7 @@ class UnreadableRequestsTest {
                 .hasText("UTF-8");
     }
 
-    /** As protobuf.js writes half of a character that takes two. */
+    /** The bytes are those that protobuf.js writes for an unpaired surrogate. */
     @Test
     void headerThatIsNotUtf8IsNamed() throws Exception {
         byte[] request = ByteString.copyFromUtf8("\n\1t")
@@ -174,7 +174,7 @@ class UnreadableRequestsTest {
         }
     }
 
-    /** What the call has begun must not go on without it. */
+    /** The work that the call has started must stop when the call fails. */
     @Test
     void streamThatTurnsUnreadableLeavesNothingBehind() throws Exception {
         CompletableFuture<Throwable> end = new CompletableFuture<>();

@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What was released with v0.1.0 stays as it is. */
+/** The wire contract released in v0.1.0 must not change. */
 class WireContractTest {
 
     @RegisterExtension
