@@ -91,6 +91,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -142,10 +147,13 @@
                 <includes>
                   <include>io.mq.client</include>
                 </includes>
+                <excludes>
+                  <exclude>io.mq.client.internal</exclude>
+                </excludes>
               </parameter>
             </configuration>
           </execution>
-          <!-- What the client's methods take and return. -->
+          <!-- The types of mq-batch that appear in the client's public API. -->
           <execution>
             <id>released-records</id>
             <phase>verify</phase>

@@ -41,7 +41,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
             // This constructor escapes the brackets around IPv6 addresses.
             return new URI(SCHEME, "", path, null).toString();
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("these addresses make no URI: " + addresses, e);
+            throw new IllegalArgumentException("cannot build a URI from these addresses: " + addresses, e);
         }
     }
 
@@ -80,7 +80,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
                 addresses,
                 order == null ? new AddressOrder() : order,
                 args.getOffloadExecutor(),
-                args.getSynchronizationContext()::execute);
+                args.getSynchronizationContext());
     }
 
     /** Resolves the host names again each time gRPC asks for a refresh before connecting. */
@@ -138,7 +138,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
             }
             return groups.isEmpty()
                     ? StatusOr.fromStatus(Status.UNAVAILABLE
-                            .withDescription("nobody knows any of these hosts: " + addresses)
+                            .withDescription("none of these hosts can be resolved: " + addresses)
                             .withCause(unknown))
                     : StatusOr.fromValue(groups);
         }

@@ -50,6 +50,7 @@ final class BufferBudget {
      *
      * @return false if the wait timed out or the budget was closed
      */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The waiter count is written only while the lock is held.
     boolean take(long bytes, Duration atMost) throws InterruptedException {
         if (tryTake(bytes)) {
             return true;

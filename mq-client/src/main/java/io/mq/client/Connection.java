@@ -50,7 +50,7 @@ record Connection(
     Connection forConsumers(String name) {
         CompletableFuture<Route> found = new CompletableFuture<>();
         loop.execute(() -> found.complete(routes.ofConsumers(name)));
-        Route home = Waiting.on(found, deadline, "find out who serves the consumer");
+        Route home = Waiting.on(found, deadline, "find the group coordinator");
         return new Connection(any, routes, home, watch, options, loop, callbacks, deadline, random);
     }
 

@@ -66,12 +66,12 @@ final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStr
         call.sendMessage(ConsumeRequest.newBuilder().setSettle(settlements).build());
     }
 
-    void release(AssignedPartition partition) {
+    void release(TopicPartition partition, long generation) {
         call.sendMessage(ConsumeRequest.newBuilder()
                 .setRelease(Release.newBuilder()
-                        .setTopic(partition.partition.topic())
-                        .setPartition(partition.partition.partition())
-                        .setGeneration(partition.generation))
+                        .setTopic(partition.topic())
+                        .setPartition(partition.partition())
+                        .setGeneration(generation))
                 .build());
     }
 

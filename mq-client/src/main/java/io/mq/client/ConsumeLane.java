@@ -90,7 +90,7 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
     /** Asks the leader to stop sending the partition. The leader still accepts commits for it. */
     void stop(AssignedPartition partition) {
         if (stream.isOpen()) {
-            stream.present().release(partition);
+            stream.present().release(partition.partition, partition.generation);
         }
     }
 
@@ -167,7 +167,7 @@ final class ConsumeLane implements ConsumeCall.Owner, LastingStream.Owner<Consum
             return;
         }
         if (why.reason().equals(Reasons.SUBSCRIBER_STALLED)) {
-            consumer.session().restart("other members are to have what this one leaves waiting");
+            consumer.session().restart("returning unread messages so that other members can receive them");
         } else if (Errors.isRetryable(why.code()) || stream.isSignInOver(why)) {
             stream.lost(why);
         } else {

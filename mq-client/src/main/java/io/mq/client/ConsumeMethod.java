@@ -56,7 +56,7 @@ final class ConsumeMethod {
             }
             byte[] bytes = new byte[stream.available()];
             if (stream.readNBytes(bytes, 0, bytes.length) < bytes.length) {
-                throw new EOFException("the message ends early");
+                throw new EOFException("the message is truncated");
             }
             return bytes;
         }
@@ -77,7 +77,7 @@ final class ConsumeMethod {
                 return new Event(null, ReceivedBatches.parse(bytes, from, length));
             } catch (IOException | InvalidBatchException e) {
                 throw Status.INTERNAL
-                        .withDescription("the server sent what is no ConsumeResponse: " + e.getMessage())
+                        .withDescription("the server sent a malformed ConsumeResponse: " + e.getMessage())
                         .withCause(e)
                         .asRuntimeException();
             }

@@ -269,7 +269,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                 && assigned.getOffset() > 0
                 && assignments.find(partition).isEmpty()) {
             assignments.assign(partition, generation, 0, credit);
-            restart("a partition was added while there was no stream, and is to be read from its oldest message");
+            restart("a partition was added while disconnected, and must be read from its oldest message");
             return;
         }
         if (assignments.assign(partition, generation, assigned.getOffset(), credit)) {
@@ -300,7 +300,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             committer.lost(lost.partition);
         }
         if (!hasLanes && connection.routes().spreadsReaders()) {
-            restart("the leaders of the partitions serve them");
+            restart("switching to per-shard streams");
         }
     }
 
@@ -327,7 +327,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             if (!committer.hasPending(partition) && toRelease.remove(partition)) {
                 lanes.forget(partition.partition);
                 if (stream.isOpen()) {
-                    stream.present().release(partition);
+                    stream.present().release(partition.partition, partition.generation);
                 }
             }
         }
@@ -381,7 +381,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                 && stream.firstOutcome().isDone()
                 && !stream.firstOutcome().isCompletedExceptionally()) {
             // Log the failure, because a consumer with a listener has no poll() that would throw it.
-            LOG.log(Level.WARNING, "A consumer of {0} has ended: {1}", config.topics(), why.getMessage());
+            LOG.log(Level.WARNING, "A consumer of {0} has stopped: {1}", config.topics(), why.getMessage());
         }
         committer.close(why);
         if (ending != null) {

@@ -41,8 +41,9 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
      * @throws MqException if a checksum does not match
      * @throws InvalidBatchException if the checksums match but the records are malformed, so fetching them again cannot
      *     help
+     * @hidden for internal use only
      */
-    static ConsumedBatch open(TopicPartition partition, RecordBatch batch, long from) {
+    public static ConsumedBatch open(TopicPartition partition, RecordBatch batch, long from) {
         batch.damage().ifPresent(damage -> {
             throw Errors.corrupt(partition, damage);
         });
@@ -56,8 +57,12 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
                 records.subList(skipped, records.size()));
     }
 
-    /** Returns the messages from offset {@code from} (inclusive) to offset {@code to} (exclusive). */
-    ConsumedBatch part(long from, long to) {
+    /**
+     * Returns the messages from offset {@code from} (inclusive) to offset {@code to} (exclusive).
+     *
+     * @hidden for internal use only
+     */
+    public ConsumedBatch part(long from, long to) {
         return from == offset && to == nextOffset()
                 ? this
                 : new ConsumedBatch(

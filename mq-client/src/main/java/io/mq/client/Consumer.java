@@ -111,10 +111,10 @@ public final class Consumer implements AutoCloseable {
      */
     public List<ConsumedBatch> pollBatches(Duration atMost) {
         if (pump != null) {
-            throw new IllegalStateException("this consumer has a listener, which takes its messages");
+            throw new IllegalStateException("cannot poll a consumer that has a listener");
         }
         if (!polling.tryLock()) {
-            throw new IllegalStateException("another thread polls");
+            throw new IllegalStateException("another thread is already polling");
         }
         try {
             assignments.settle();
@@ -170,7 +170,7 @@ public final class Consumer implements AutoCloseable {
                 batch = left == 0 ? null : buffer.take(left);
             }
         } catch (MqException e) {
-            connection.loop().execute(() -> session.fillHoles("received damaged bytes"));
+            connection.loop().execute(() -> session.fillHoles("received corrupt data"));
             if (batches.isEmpty()) {
                 throw e;
             }
@@ -187,7 +187,7 @@ public final class Consumer implements AutoCloseable {
         polling.lock();
         try {
             if (pump != null) {
-                throw new IllegalStateException("this consumer has a listener");
+                throw new IllegalStateException("this consumer already has a listener");
             }
             pump = new ListenerPump(listener, turns, assignments, buffer, session, connection, events);
         } finally {
@@ -271,7 +271,7 @@ public final class Consumer implements AutoCloseable {
 
     private void requireGroup() {
         if (config.group().isEmpty()) {
-            throw new IllegalStateException("a consumer without a group commits nothing");
+            throw new IllegalStateException("a consumer without a group cannot commit");
         }
         assignments.requireOpen();
     }
@@ -301,7 +301,7 @@ public final class Consumer implements AutoCloseable {
     /** Resumes delivery from a paused partition, starting with the first message that was not delivered. */
     public void resume(TopicPartition partition) {
         if (assignments.setPaused(partition, false)) {
-            connection.loop().execute(() -> session.fillHoles("what was dropped while paused is to come again"));
+            connection.loop().execute(() -> session.fillHoles("refetching the messages that were dropped while paused"));
         }
         session.makeRoomBeside(partition);
     }
@@ -331,11 +331,11 @@ public final class Consumer implements AutoCloseable {
                 .filter(sought -> sought.getPartition() == name.partition())
                 .mapToLong(SoughtPartition::getOffset)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the server does not say where it went"));
+                .orElseThrow(() -> new IllegalStateException("the server did not return the new offset"));
         if (before.isPresent() && assignments.leave(before.get(), offset)) {
             ClientLoop.Timer unused = connection.loop().after(connection.deadline(), () -> {
                 if (assignments.isSoughtAway(name)) {
-                    session.restart("the server does not go on at the offset sought");
+                    session.restart("the server did not resume at the seek offset");
                 }
             });
         }

@@ -36,18 +36,18 @@ public record ConsumerConfig(
 
     public ConsumerConfig {
         topics = List.copyOf(topics);
-        require(!topics.isEmpty(), "no topics");
+        require(!topics.isEmpty(), "at least one topic is required");
         Objects.requireNonNull(start, "start");
         Objects.requireNonNull(rebalanceListener, "rebalanceListener");
-        require(creditBytes > 0, "creditBytes must be above zero");
-        require(creditMessages > 0, "creditMessages must be above zero");
-        require(pollMessagesMax > 0, "pollMessagesMax must be above zero");
+        require(creditBytes > 0, "creditBytes must be positive");
+        require(creditMessages > 0, "creditMessages must be positive");
+        require(pollMessagesMax > 0, "pollMessagesMax must be positive");
         require(
                 autoCommit
                         .map(interval -> !interval.isZero() && !interval.isNegative())
                         .orElse(true),
-                "autoCommit must be above zero");
-        require(group.isPresent() || consumerId.isEmpty(), "a consumerId is of use in a group only");
+                "autoCommit must be positive");
+        require(group.isPresent() || consumerId.isEmpty(), "a consumerId requires a group");
     }
 
     /** Returns a builder for a consumer that reads the topics as a member of a group. */

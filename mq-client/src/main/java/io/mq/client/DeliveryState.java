@@ -27,12 +27,6 @@ public enum DeliveryState {
     /** A state from a newer server that this client does not know. */
     UNKNOWN;
 
-    private static final DeliveryState[] ALL = values();
-
-    static DeliveryState of(io.mq.proto.DeliveryState proto) {
-        return Fields.named(ALL, proto).orElse(UNKNOWN);
-    }
-
     io.mq.proto.DeliveryState toProto() {
         return this == UNKNOWN
                 ? io.mq.proto.DeliveryState.DELIVERY_STATE_UNSPECIFIED

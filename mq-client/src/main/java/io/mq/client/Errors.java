@@ -61,7 +61,7 @@ final class Errors {
      * there.
      */
     private static String text(Status status) {
-        String description = status.getDescription() == null ? "no more is known" : status.getDescription();
+        String description = status.getDescription() == null ? "no details available" : status.getDescription();
         String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
@@ -69,7 +69,7 @@ final class Errors {
         // error.
         boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
         boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
-        return isClosed ? text + " (a server with TLS does so to a client without)" : text;
+        return isClosed ? text + " (this can mean that the server requires TLS and the client uses plaintext)" : text;
     }
 
     static MqException of(Throwable failure) {
@@ -133,10 +133,10 @@ final class Errors {
      * @param last the failure of the last attempt, or null
      */
     static MqException noServer(Duration deadline, MqException last) {
-        String text = "the server does not answer within " + deadline;
+        String text = "the server did not respond within " + deadline;
         return of(
                 Status.DEADLINE_EXCEEDED
-                        .withDescription(last == null ? text : text + "; the last attempt: " + last.getMessage())
+                        .withDescription(last == null ? text : text + "; the last attempt failed with: " + last.getMessage())
                         .withCause(last),
                 new Metadata());
     }
@@ -145,7 +145,7 @@ final class Errors {
         return own(
                 Code.RESOURCE_EXHAUSTED,
                 MqException.BUFFER_FULL,
-                "%d bytes of messages wait to be stored, which is the most that may".formatted(bytesMax),
+                "the send buffer is full: %d bytes of messages are waiting to be stored".formatted(bytesMax),
                 true,
                 false);
     }
@@ -154,7 +154,7 @@ final class Errors {
         return own(
                 Code.DEADLINE_EXCEEDED,
                 MqException.DELIVERY_TIMEOUT,
-                "not stored within %s; it is not stored and will not be".formatted(timeout),
+                "the message was not stored within %s, and will not be stored later".formatted(timeout),
                 true,
                 false);
     }
@@ -163,7 +163,7 @@ final class Errors {
         return own(
                 Code.DEADLINE_EXCEEDED,
                 MqException.OUTCOME_UNKNOWN,
-                "sent but not confirmed within %s; it may be stored or not, and sending it anew may store it twice"
+                "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
                         .formatted(timeout),
                 true,
                 true);
@@ -191,12 +191,12 @@ final class Errors {
         return own(
                 Code.ABORTED,
                 MqException.PARTITION_LOST,
-                partition + " is not this consumer's any more; what it has not committed is delivered again",
+                partition + " is no longer assigned to this consumer; its uncommitted messages will be redelivered",
                 false,
                 false);
     }
 
     static MqException corrupt(TopicPartition partition, String damage) {
-        return own(Code.DATA_LOSS, "CORRUPT_DATA", "received of %s: %s".formatted(partition, damage), true, false);
+        return own(Code.DATA_LOSS, "CORRUPT_DATA", "received a corrupt batch from %s: %s".formatted(partition, damage), true, false);
     }
 }

@@ -33,7 +33,7 @@ public record Explanation(
 
     static Explanation of(io.mq.proto.Explanation proto) {
         return new Explanation(
-                DeliveryState.of(proto.getState()),
+                ProtoEnums.deliveryState(proto.getState()),
                 proto.getText(),
                 proto.getAttempts(),
                 Fields.unlessEmpty(proto.getConsumerId()),

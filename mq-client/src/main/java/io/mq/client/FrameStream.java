@@ -67,7 +67,7 @@ final class FrameStream extends InputStream implements Drainable, KnownLength {
             out.writeUInt32NoTag(batchSize);
             out.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("a head is never longer than its buffer", e);
+            throw new UncheckedIOException("the frame prefix does not fit in its buffer", e);
         }
         return HEAD_BYTES_MAX - out.spaceLeft();
     }

@@ -58,7 +58,7 @@ final class HeldLeases implements Settler.Owner {
         Map<Key, Lease> lastOfKey = new HashMap<>();
         List<Lease> firsts = new ArrayList<>();
         for (io.mq.proto.Message message : leased.getMessagesList()) {
-            Lease lease = new Lease(new LeasedMessage(message), arrived++, length, now);
+            Lease lease = new Lease(message, arrived++, length, now);
             held.add(lease);
             Lease before =
                     message.hasKey() ? lastOfKey.put(new Key(message.getPartition(), message.getKey()), lease) : null;

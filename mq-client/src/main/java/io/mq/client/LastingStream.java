@@ -127,7 +127,7 @@ final class LastingStream<C extends LastingStream.Call> {
         call = attempt;
         timer = connection.loop().after(connection.deadline(), () -> {
             noteGivenUp();
-            attempt.cancel("the server does not answer");
+            attempt.cancel("the server is not responding");
         });
         owner.start(attempt);
     }
@@ -174,7 +174,7 @@ final class LastingStream<C extends LastingStream.Call> {
     void lost(MqException why) {
         first.failedForNow(why);
         if (++failures == FAILURES_LOGGED_AT) {
-            LOG.log(Level.WARNING, "A stream to the server keeps failing, and is retried: {0}", why.getMessage());
+            LOG.log(Level.WARNING, "A stream to the server keeps failing and will be retried: {0}", why.getMessage());
         }
         forget();
         callAfter(why.retryAfter().orElseGet(reconnect::next));
@@ -215,7 +215,7 @@ final class LastingStream<C extends LastingStream.Call> {
     private void reroute(ManagedChannel silent) {
         boolean mayStay = channel == connection.channel() || (channel == connection.any() && !owner.mindsDetours());
         if (channel == silent || !mayStay) {
-            restart("there is a better way to the leader");
+            restart("switching to a better route to the leader");
         }
     }
 

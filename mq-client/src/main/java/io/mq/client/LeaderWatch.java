@@ -94,7 +94,7 @@ final class LeaderWatch {
     private void silent() {
         Watching old = present;
         present = null;
-        old.call.cancel("the server is silent", null);
+        old.call.cancel("the server stopped sending heartbeats", null);
         order.skipFirst();
         routes.leaveAny();
         call();

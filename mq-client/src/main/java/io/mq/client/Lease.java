@@ -24,6 +24,7 @@ final class Lease {
     }
 
     final LeasedMessage message;
+    final String token;
 
     /** The sequence number of this lease within the worker, in order of arrival. */
     final long number;
@@ -50,8 +51,9 @@ final class Lease {
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
-    Lease(LeasedMessage message, long number, Duration length, long nowNanos) {
-        this.message = message;
+    Lease(io.mq.proto.Message leased, long number, Duration length, long nowNanos) {
+        this.message = new LeasedMessage(leased);
+        this.token = leased.getToken();
         this.number = number;
         this.length = length;
         this.endNanos = nowNanos + length.toNanos();
@@ -59,10 +61,10 @@ final class Lease {
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
     Settlement toSettlement() {
-        Settlement.Builder settlement = verdict == null
+        Settlement.Builder request = verdict == null
                 ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
                 : verdict.toBuilder();
-        return settlement.setToken(message.token()).build();
+        return request.setToken(token).build();
     }
 
     synchronized boolean tryBegin(long nowNanos) {

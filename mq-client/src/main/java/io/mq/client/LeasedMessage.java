@@ -8,7 +8,12 @@ public final class LeasedMessage extends MessageContent {
     private final io.mq.proto.Message proto;
     private volatile boolean leaseLost;
 
-    LeasedMessage(io.mq.proto.Message proto) {
+    /**
+     * Wraps a message received from the server.
+     *
+     * @hidden for internal use only
+     */
+    public LeasedMessage(io.mq.proto.Message proto) {
         super(proto);
         this.proto = proto;
     }
@@ -48,12 +53,13 @@ public final class LeasedMessage extends MessageContent {
         return leaseLost;
     }
 
-    void loseLease() {
+    /**
+     * Marks the lease as lost.
+     *
+     * @hidden for internal use only
+     */
+    public void loseLease() {
         leaseLost = true;
-    }
-
-    String token() {
-        return proto.getToken();
     }
 
     @Override

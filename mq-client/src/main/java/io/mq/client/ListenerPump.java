@@ -106,8 +106,8 @@ final class ListenerPump {
         try {
             batch = stopped ? null : buffer.take(partition, MESSAGES_AT_A_TIME);
         } catch (MqException e) {
-            LOG.log(Level.WARNING, "What was received of {0} is damaged; it is asked for again", partition.partition);
-            connection.loop().execute(() -> session.fillHoles("received damaged bytes"));
+            LOG.log(Level.WARNING, "Received a corrupt batch from {0}; fetching it again", partition.partition);
+            connection.loop().execute(() -> session.fillHoles("received corrupt data"));
         }
         session.renewCredit();
         if (batch == null) {
@@ -135,7 +135,7 @@ final class ListenerPump {
                 listener.onMessage(message);
             } catch (Exception | Error e) {
                 Duration delay = backoff.next();
-                LOG.log(Level.WARNING, "A listener failed with " + message + ", which it gets again in " + delay, e);
+                LOG.log(Level.WARNING, "A listener failed on " + message + ", which will be redelivered in " + delay, e);
                 ConsumedBatch rest = batch.part(message.offset(), batch.nextOffset());
                 ClientLoop.Timer unused =
                         connection.loop().after(delay, () -> executor.execute(() -> resume(partition, rest, backoff)));

@@ -91,7 +91,7 @@ public final class Message {
      */
     public Message toPartition(int number) {
         if (number < 0) {
-            throw new IllegalArgumentException("a partition's number is 0 or more, not " + number);
+            throw new IllegalArgumentException("the partition number must be 0 or more, not " + number);
         }
         return new Message(record, number);
     }

@@ -123,7 +123,7 @@ public final class MqClient implements AutoCloseable {
      */
     public static Builder forAddresses(List<String> addresses) {
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("no addresses");
+            throw new IllegalArgumentException("at least one address is required");
         }
         return forTarget(target(addresses));
     }
@@ -230,7 +230,7 @@ public final class MqClient implements AutoCloseable {
         try {
             one.close();
         } catch (Exception e) {
-            throw new IllegalStateException("a producer's or consumer's close declares no checked exception", e);
+            throw new IllegalStateException("unexpected checked exception while closing a producer or consumer", e);
         }
     }
 

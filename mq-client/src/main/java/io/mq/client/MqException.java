@@ -37,7 +37,12 @@ public final class MqException extends RuntimeException {
     private final transient Optional<Duration> retryAfter;
     private final transient Map<String, String> metadata;
 
-    MqException(
+    /**
+     * Creates an exception with the given details.
+     *
+     * @hidden for internal use only
+     */
+    public MqException(
             Status.Code code,
             String reason,
             String message,
@@ -88,7 +93,12 @@ public final class MqException extends RuntimeException {
         return metadata == null ? Map.of() : metadata;
     }
 
-    MqException withUnknownOutcome() {
+    /**
+     * Returns an equivalent exception that is marked as having an unknown outcome.
+     *
+     * @hidden for internal use only
+     */
+    public MqException withUnknownOutcome() {
         return outcomeUnknown
                 ? this
                 : new MqException(

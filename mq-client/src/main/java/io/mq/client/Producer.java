@@ -149,7 +149,7 @@ public final class Producer implements AutoCloseable {
         if (isClosed) {
             throw Errors.closed("the producer");
         }
-        PublishRequest request = scheduled.request(message, due);
+        PublishRequest request = scheduled.request(message.record(), message.partition(), due);
         int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
         takeRoom(cost);
         return scheduled.send(request, () -> budget.giveBack(cost));

@@ -58,9 +58,9 @@ public record ProducerConfig(
                 bufferBytesMax >= batchBytesMax,
                 "bufferBytesMax is %d, less than one batch of %d".formatted(bufferBytesMax, batchBytesMax));
         require(!blockMax.isNegative(), "blockMax is negative");
-        require(!deliveryTimeout.isNegative() && !deliveryTimeout.isZero(), "deliveryTimeout must be above zero");
-        require(producerId.isEmpty() || producerId.getAsLong() != 0, "producerId is 0, which is nobody's");
-        require(idempotent || producerId.isEmpty(), "a producerId is of use to an idempotent producer only");
+        require(!deliveryTimeout.isNegative() && !deliveryTimeout.isZero(), "deliveryTimeout must be positive");
+        require(producerId.isEmpty() || producerId.getAsLong() != 0, "producerId must not be 0");
+        require(idempotent || producerId.isEmpty(), "a producerId requires an idempotent producer");
     }
 
     /** Returns the default configuration for the topic. */

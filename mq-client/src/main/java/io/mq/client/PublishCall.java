@@ -92,7 +92,7 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
             case READY -> owner.opened(this, response.getReady());
             case RESULT -> owner.result(this, response.getResult());
             case RESULTS -> response.getResults().getResultsList().forEach(result -> owner.result(this, result));
-            case RESPONSE_NOT_SET -> cancel("the server sent something that this client does not know");
+            case RESPONSE_NOT_SET -> cancel("the server sent a response type that this client does not support");
         }
     }
 

@@ -32,6 +32,7 @@ final class PublishLanes implements PublishPipeline.Owner {
     private boolean isClosed;
 
     /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
     private record Layout(PartitionSender[] senders, PublishPipeline[] ways, List<PublishPipeline> pipelines) {}
 
     PublishLanes(

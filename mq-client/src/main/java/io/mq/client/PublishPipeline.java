@@ -196,7 +196,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 frames.add(sender, batch),
                 sender.partition(),
                 batch,
-                config.durability().map(Durability::number).orElse(0)));
+                config.durability().map(ProtoEnums::number).orElse(0)));
     }
 
     // ---- results
@@ -212,11 +212,11 @@ final class PublishPipeline implements PublishSession.Owner {
         switch (result.getOutcomeCase()) {
             case WRITTEN -> {
                 Written written = result.getWritten();
-                stored(sender, batch, written.getBaseOffset(), Durability.of(written.getDurability()), false);
+                stored(sender, batch, written.getBaseOffset(), ProtoEnums.durability(written.getDurability()), false);
             }
             case DUPLICATE -> stored(sender, batch, result.getDuplicate().getBaseOffset(), Optional.empty(), true);
             case FAILED -> failed(sender, batch, Errors.of(result.getFailed()));
-            case OUTCOME_NOT_SET -> session.restart("the server sent a result that this client does not know");
+            case OUTCOME_NOT_SET -> session.restart("the server sent a result type that this client does not support");
         }
         proceed(sender);
     }
@@ -259,7 +259,7 @@ final class PublishPipeline implements PublishSession.Owner {
             if (why.reason().equals(Reasons.SEQUENCE_GAP)) {
                 // No earlier failure explains the gap, so open a new stream to learn which sequence number the server
                 // expects.
-                session.restart("the server is at another sequence than this producer");
+                session.restart("the server expects a different sequence number from this producer");
                 return;
             }
             if (why.isRetryable()) {
@@ -300,7 +300,7 @@ final class PublishPipeline implements PublishSession.Owner {
             }
         }
         if (uncertain && session.isStreaming()) {
-            session.restart("a frame was not answered in time");
+            session.restart("timed out waiting for the result of a frame");
         } else {
             line.all().forEach(this::proceed);
         }

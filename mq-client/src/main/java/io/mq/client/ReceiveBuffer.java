@@ -195,7 +195,7 @@ final class ReceiveBuffer {
         } catch (InvalidBatchException e) {
             LOG.log(
                     Level.WARNING,
-                    "Offsets {0} to {1} of {2} are passed over: what their producer sent cannot be read: {3}",
+                    "Skipping offsets {0} to {1} of {2}, because their producer sent malformed records: {3}",
                     next.received().baseOffset(),
                     next.received().nextOffset() - 1,
                     partition.partition,

@@ -1,6 +1,5 @@
 package io.mq.client;
 
-import io.mq.proto.PublishResponse;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -12,12 +11,4 @@ import java.util.OptionalLong;
  *     immediately
  * @param offset the message's offset, present only if the message was appended immediately
  */
-public record Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset) {
-
-    static Scheduled of(PublishResponse proto) {
-        return new Scheduled(
-                proto.getPartition(),
-                Fields.unlessEmpty(proto.getScheduleId()),
-                proto.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(proto.getOffset()));
-    }
-}
+public record Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset) {}

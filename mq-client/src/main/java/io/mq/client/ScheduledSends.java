@@ -6,6 +6,8 @@ import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,14 +34,13 @@ final class ScheduledSends {
      *
      * @param request a builder in which the delay or the due time is already set
      */
-    PublishRequest request(Message message, PublishRequest.Builder request) {
-        Record record = message.record();
+    PublishRequest request(Record record, OptionalInt partition, PublishRequest.Builder request) {
         request.setTopic(config.topic())
                 .setPayload(ByteString.copyFrom(record.payload().duplicate()));
         record.key().ifPresent(key -> request.setKey(ByteString.copyFrom(key.duplicate())));
         record.headers().forEach(header -> request.putHeaders(header.name(), header.value()));
-        message.partition().ifPresent(request::setPartition);
-        config.durability().ifPresent(durability -> request.setDurabilityValue(durability.number()));
+        partition.ifPresent(request::setPartition);
+        config.durability().ifPresent(durability -> request.setDurabilityValue(ProtoEnums.number(durability)));
         return request.build();
     }
 
@@ -48,6 +49,7 @@ final class ScheduledSends {
      *
      * @param onAnswer runs before the returned future completes, on success and on failure
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are deliberately compared by identity.
     CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
         CompletableFuture<PublishResponse> call =
                 Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
@@ -56,7 +58,7 @@ final class ScheduledSends {
         CompletableFuture<Void> told = call.handle((answer, failure) -> {
             onAnswer.run();
             if (failure == null) {
-                outcome.complete(Scheduled.of(answer));
+                outcome.complete(toScheduled(answer));
             } else {
                 outcome.completeExceptionally(failure);
             }
@@ -65,6 +67,13 @@ final class ScheduledSends {
         unanswered.add(told);
         CompletableFuture<Void> unused = told.thenRun(() -> unanswered.remove(told));
         return outcome;
+    }
+
+    private static Scheduled toScheduled(PublishResponse response) {
+        return new Scheduled(
+                response.getPartition(),
+                Fields.unlessEmpty(response.getScheduleId()),
+                response.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(response.getOffset()));
     }
 
     CompletableFuture<Void> cancel(String scheduleId) {

@@ -77,8 +77,12 @@ public final class SettleException extends RuntimeException {
                 .setReason(text.substring(0, Math.min(text.length(), REASON_CHARS_MAX)));
     }
 
-    /** Returns the settlement to send, without a lease token. */
-    Settlement verdict() {
+    /**
+     * Returns the settlement to send, without a lease token.
+     *
+     * @hidden for internal use only
+     */
+    public Settlement verdict() {
         return verdict;
     }
 }

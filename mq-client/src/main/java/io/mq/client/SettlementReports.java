@@ -46,7 +46,7 @@ final class SettlementReports {
                 listener.onSettled(report.message, report.state, report.failure);
             } catch (RuntimeException | Error e) {
                 // Log the failure and continue, so that the remaining results are still reported.
-                LOG.log(Level.WARNING, "A settlement listener failed with " + report.message, e);
+                LOG.log(Level.WARNING, "A settlement listener failed on " + report.message, e);
             }
         }
         telling = null;

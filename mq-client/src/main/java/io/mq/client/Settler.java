@@ -99,7 +99,7 @@ final class Settler {
         due.clear();
         int verdicts = 0;
         for (Frame frame : frames) {
-            unanswered.put(frame.leases.get(0).message.token(), frame);
+            unanswered.put(frame.leases.get(0).token, frame);
             for (Lease lease : frame.leases) {
                 if (lease.verdict != null && !lease.verdictSent) {
                     lease.verdictSent = true;
@@ -155,7 +155,7 @@ final class Settler {
     private void tell(Frame frame, int index, SettleResult result, MqException failure) {
         Lease lease = frame.leases.get(index);
         if (!frame.isRenewal(index)) {
-            owner.settled(lease, failure == null ? DeliveryState.of(result.getState()) : null, failure);
+            owner.settled(lease, failure == null ? ProtoEnums.deliveryState(result.getState()) : null, failure);
         } else if (failure == null) {
             owner.renewed(lease, frame.sentNanos);
         } else {

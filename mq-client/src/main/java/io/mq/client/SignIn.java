@@ -54,7 +54,7 @@ final class SignIn {
     static String basic(String user, String password) {
         if (user.isEmpty() || user.contains(":")) {
             throw new IllegalArgumentException(
-                    "\"%s\" is no user: a name is not empty and has no colon".formatted(user));
+                    "\"%s\" is not a valid user name: it must not be empty or contain a colon".formatted(user));
         }
         byte[] both = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return "Basic " + Base64.getEncoder().encodeToString(both);
@@ -81,7 +81,7 @@ final class SignIn {
                 } else {
                     call.fail(
                             Status.UNAUTHENTICATED.withDescription(
-                                    "passwords and tokens are not sent to another machine in plain text; the client's builder has tls()"));
+                                    "passwords and tokens are not sent to another machine in plain text; call tls() on the client's builder"));
                 }
             }
         };
@@ -89,9 +89,9 @@ final class SignIn {
 
     private static boolean isPrivate(RequestInfo request) {
         return request.getSecurityLevel() == SecurityLevel.PRIVACY_AND_INTEGRITY
-                || request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress server
+                || (request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress server
                         && !server.isUnresolved()
-                        && server.getAddress().isLoopbackAddress();
+                        && server.getAddress().isLoopbackAddress());
     }
 
     private void apply(MetadataApplier call) {
@@ -100,7 +100,7 @@ final class SignIn {
             headers.put(AUTHORIZATION, header.get());
         } catch (RuntimeException e) {
             // Fail with a retryable status, because the token provider may be only temporarily unavailable.
-            call.fail(Status.UNAVAILABLE.withDescription("there is no token").withCause(e));
+            call.fail(Status.UNAVAILABLE.withDescription("cannot obtain a token").withCause(e));
             return;
         }
         call.apply(headers);

@@ -30,7 +30,7 @@ final class SilenceWatch {
         if (!interval.isZero()) {
             timer = loop.every(interval, () -> {
                 if (System.nanoTime() - heardNanos > SILENT_INTERVALS_MAX * interval.toNanos()) {
-                    stream.restart("the server is silent");
+                    stream.restart("the server stopped sending heartbeats");
                 }
             });
         }

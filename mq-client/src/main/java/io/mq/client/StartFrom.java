@@ -36,7 +36,12 @@ public final class StartFrom {
                 StartPosition.newBuilder().setTime(Times.toProto(time)).build());
     }
 
-    StartPosition toProto() {
+    /**
+     * Returns the protobuf form of this position.
+     *
+     * @hidden for internal use only
+     */
+    public StartPosition toProto() {
         return position;
     }
 

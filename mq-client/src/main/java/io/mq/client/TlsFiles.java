@@ -40,7 +40,7 @@ final class TlsFiles {
         try {
             trust = AdvancedTlsX509TrustManager.newBuilder().build();
         } catch (CertificateException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this Java runtime does not support TLS", e);
         }
     }
 
@@ -72,7 +72,7 @@ final class TlsFiles {
             PrivateKey privateKey = privateKey();
             if (!belongTogether(certificates[0], privateKey)) {
                 throw new IllegalArgumentException(
-                        "the private key in %s is not that of the first certificate in %s".formatted(key, chain));
+                        "the private key in %s does not match the first certificate in %s".formatted(key, chain));
             }
             own.updateIdentityCredentials(certificates, privateKey);
         }
@@ -85,7 +85,7 @@ final class TlsFiles {
         try {
             read();
         } catch (IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "The certificates that were read before stay in use", e);
+            LOG.log(Level.WARNING, "Cannot reload the TLS files; the previous certificates remain in use", e);
         }
     }
 
@@ -111,7 +111,7 @@ final class TlsFiles {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             // Omit the cause, because its message may quote the private key.
             throw new IllegalArgumentException(
-                    key + " has no private key; expected PEM: PKCS#8 without a password, of RSA or an elliptic curve");
+                    key + " has no private key; expected PEM: an unencrypted PKCS#8 key, either RSA or EC");
         }
     }
 

@@ -22,11 +22,11 @@ final class Waiting {
             return future.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             MqException cause = Errors.of(e.getCause());
-            cause.addSuppressed(new IllegalStateException("waited for here"));
+            cause.addSuppressed(new IllegalStateException("stack trace of the waiting thread"));
             throw cause;
         } catch (TimeoutException e) {
             throw Errors.of(Status.DEADLINE_EXCEEDED
-                    .withDescription("%s: nothing within %s".formatted(what, atMost))
+                    .withDescription("%s: timed out after %s".formatted(what, atMost))
                     .withCause(e)
                     .asRuntimeException());
         } catch (InterruptedException e) {

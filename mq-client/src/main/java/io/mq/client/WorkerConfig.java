@@ -43,7 +43,7 @@ public record WorkerConfig(
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(start, "start");
         Objects.requireNonNull(settlementListener, "settlementListener");
-        require(!group.isEmpty(), "the group is empty; a worker needs the name of one");
+        require(!group.isEmpty(), "the group name is empty; a worker requires a group");
         require(concurrency > 0, "concurrency is %d, expected 1 or more".formatted(concurrency));
         require(
                 prefetch >= concurrency,

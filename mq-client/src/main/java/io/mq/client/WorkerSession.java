@@ -185,7 +185,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
             return;
         }
         if (stream.firstOutcome().isDone()) {
-            LOG.log(Level.WARNING, "A worker of the group {0} has ended: {1}", config.group(), why.getMessage());
+            LOG.log(Level.WARNING, "A worker of group {0} has stopped: {1}", config.group(), why.getMessage());
         }
         shutDown(why);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two servers that share what they store, as those of a cluster do. */
+/** Uses two servers that share their stored data, like the nodes of a cluster. */
 @Timeout(60)
 class AddressListTest {
 
@@ -148,7 +148,7 @@ class AddressListTest {
                 assertThat(futures.get(i)).isCompleted();
                 assertThat(futures.get(i).join().offset()).isEqualTo(i);
             }
-            // What was in flight was stored by the one and confirmed by the other.
+            // The in-flight message was stored by one server and confirmed by the other.
             assertThat(futures.get(100).join().duplicate()).isTrue();
         }
     }
@@ -203,7 +203,7 @@ class AddressListTest {
         assertThatIllegalArgumentException().isThrownBy(() -> MqClient.forAddresses(List.of(address)));
     }
 
-    /** An application may talk to other servers by gRPC as well. */
+    /** An application may also use gRPC to call other services. */
     @Test
     void targetsOfOtherChannelsMeanWhatTheyDidBefore() {
         assertThat(NameResolverRegistry.getDefaultRegistry().getDefaultScheme()).isEqualTo("dns");

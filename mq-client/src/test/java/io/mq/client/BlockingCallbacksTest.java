@@ -23,10 +23,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Listeners and callbacks may block, also on the client's own futures. */
+/** Listeners and callbacks may block, even on the client's own futures. */
 class BlockingCallbacksTest extends WithRealBroker {
 
-    /** More than the threads of one consumer, whatever the machine. */
+    /** Exceeds the number of threads of one consumer on any machine. */
     private static final int MANY = 2 * Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private void fill(String topic, int partitions, int messagesEach) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who calls is said with every call, and asked for anew each time. */
+/** The client sends credentials with every call, and obtains them again for each call. */
 @Timeout(60)
 class CallCredentialsTest {
 
@@ -47,7 +47,7 @@ class CallCredentialsTest {
         return ServerInterceptors.intercept(service, new Guard());
     }
 
-    /** Notes each call with its token, and lets in who has one that is not "wrong". */
+    /** Records each call with its token, and accepts any token except "wrong". */
     private final class Guard implements ServerInterceptor {
 
         @Override
@@ -140,7 +140,7 @@ class CallCredentialsTest {
                     .isInstanceOfSatisfying(
                             MqException.class, e -> assertThat(e.reason()).isEqualTo("BAD_TOKEN"));
         }
-        // A refusal is final: none of the calls was made twice.
+        // An authentication failure is final, so none of the calls was retried.
         assertThat(calls)
                 .containsExactly("WatchLeader wrong", "PublishStream wrong", "Consume wrong", "DeleteTopic wrong");
     }

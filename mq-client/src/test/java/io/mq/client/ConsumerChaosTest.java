@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever happens to streams, each message is handed out, in order, and a second time only where that is announced. */
+/**
+ * Despite stream failures, every message is delivered in order, and is redelivered only after the application has been
+ * notified.
+ */
 @Timeout(120)
 @Tag("slow")
 class ConsumerChaosTest {

@@ -271,7 +271,7 @@ class ConsumerTest {
         assertThat(poll(consumer, 5)).isEqualTo(numbered(0, 5));
     }
 
-    /** Checksums are right, and nobody will ever read it: to ask for it again would go on for ever. */
+    /** The checksums match but the records are malformed, so refetching the batch would loop forever. */
     @Test
     void whatNobodyCanReadIsPassedOver() {
         store(0, 0, 2);
@@ -311,7 +311,7 @@ class ConsumerTest {
         assertThat(groups.credits()).hasSize(1);
         assertThat(poll(consumer, 990)).isEqualTo(numbered(10, 1000));
         List<Credit> credits = groups.credits();
-        // At least half is given anew each time, and never more than was taken.
+        // Each grant renews at least half of the credit, and never more than was consumed.
         assertThat(credits.stream().skip(1)).isNotEmpty().allMatch(credit -> credit.getMessages() > 50);
         assertThat(credits.stream().mapToLong(Credit::getMessages).sum()).isBetween(1000L, 1100L);
     }
@@ -356,7 +356,7 @@ class ConsumerTest {
         Consumer consumer = client.consumer(
                 config().manualCommit().credit(1 << 20, 80).pollMessagesMax(1).build());
         assertThat(poll(consumer, 1)).containsExactly("m0");
-        // The answer comes behind both batches.
+        // The commit response arrives after both batches.
         consumer.commitSync();
         consumer.pause(P0);
         store(1, 0, 5);
@@ -558,7 +558,7 @@ class ConsumerTest {
         consumer.close();
     }
 
-    /** Long enough to tell a close that waits for its deadline from one that does not. */
+    /** Returns a client whose deadline is long enough to reveal whether a close waits for the deadline. */
     private MqClient patientClient() {
         return MqClient.forTarget(broker.address())
                 .deadline(Duration.ofSeconds(30))
@@ -590,7 +590,8 @@ class ConsumerTest {
             });
             busy.join();
             Thread closing = startClosing(consumer);
-            // It reaches the consumer before the producer hears of it, over the same connection.
+            // The consumer receives the message before the producer receives its result, because they share a
+            // connection.
             producer.send(Message.of("late").toPartition(1)).get();
             release.complete(null);
             assertEnds(closing);

@@ -6,10 +6,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** An address of this host at which nobody answers, kept so that nobody begins to. */
+/** A local address that refuses connections. Its port stays reserved so that no other process can listen on it. */
 final class DeadAddress implements AutoCloseable {
 
-    /** Bound, but not listening: who connects is refused. */
+    /** The socket is bound but not listening, so connections are refused. */
     private final Socket socket = new Socket();
 
     DeadAddress() {

@@ -9,10 +9,9 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.mq.proto.MessageQueueServiceGrpc;
 
-/** Answers every call that has one request and one answer with what the test wants, and keeps what it was asked. */
+/** Responds to every unary call with the response that the test has set, and records the request. */
 final class FakeAdmin {
 
-    /** A call that arrived. */
     record Call(String method, Object request) {}
 
     private volatile Message answer;

@@ -25,9 +25,9 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * A broker in memory, on a real connection, that does what {@code mq.proto} says, and what a test wants to go wrong.
+ * An in-memory broker behind a real connection. It implements {@code mq.proto} and lets tests inject faults.
  *
- * <p>Guarded by itself.
+ * <p>Guarded by {@code this}.
  */
 final class FakeBroker extends MessageQueueServiceImplBase implements AutoCloseable {
 
@@ -37,7 +37,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     volatile long windowBytes = 4 << 20;
 
     private final Map<TopicPartition, FakeLog> logs = new HashMap<>();
-    /** Of each topic: the shard of each partition; empty where there is one. */
+    /** The shard of each partition, for all topics. Empty if there is only one shard. */
     volatile List<Integer> partitionShards = List.of();
 
     private final Map<String, Integer> partitions = new HashMap<>();
@@ -64,7 +64,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         server = FakeServer.start(service(), port, InsecureServerCredentials.create());
     }
 
-    /** For servers beside this broker's own. */
+    /** Returns the service definition, so that additional servers can serve this broker. */
     ServerServiceDefinition service() {
         return FakeConsumeMethod.inPlaceOfGenerated(this, groups);
     }
@@ -89,7 +89,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         logs.put(new TopicPartition(TOPIC, added), new FakeLog());
     }
 
-    /** Is away until {@link #comeBack}. */
+    /** Stops the server until {@link #comeBack} is called, and returns its port. */
     int goAway() {
         server.close();
         return server.port();
@@ -112,7 +112,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         return fates.apply(frame);
     }
 
-    /** Keeps the results of frames back, until {@link #letGo}. */
+    /** Withholds the results of frames until {@link #letGo} is called. */
     synchronized void hold() {
         holdsAnswers = true;
     }
@@ -168,16 +168,16 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         groups.deliverAll();
     }
 
-    /** What becomes of a request for a stream. */
+    /** How the broker handles a request to open a stream. */
     enum OpeningFate {
         ANSWERED,
-        /** Carried out, and the answer does not arrive. */
+        /** The request is processed, but the response is lost. */
         LOST,
-        /** Carried out when its sender has given up on it. */
+        /** The request is processed only after the client has abandoned it. */
         LATE
     }
 
-    /** Decides about the next request for a stream, and those behind it once they come. */
+    /** Sets how the next requests to open a stream are handled, in order. */
     synchronized void setOpeningFates(OpeningFate... next) {
         openingFates.addAll(List.of(next));
     }
@@ -190,7 +190,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         lateOpenings.add(() -> publishStreamOpened(stream, init));
     }
 
-    /** @return whether it was refused */
+    /** Processes the oldest delayed request to open a stream, and returns whether it was refused. */
     synchronized boolean isRefusedWhenCarriedOutLate() {
         try {
             lateOpenings.remove().run();
@@ -201,8 +201,9 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     }
 
     /**
-     * @return the producer's new epoch; its stream before, if it is open, is at its end
-     * @throws StatusRuntimeException where it is to follow another life than the latest
+     * Registers a stream, ends the producer's previous stream if it is open, and returns the producer's new epoch.
+     *
+     * @throws StatusRuntimeException if the stream expects to replace an epoch other than the latest
      */
     synchronized int publishStreamOpened(FakePublishStream stream, PublishStreamInit init) {
         streamsSeen++;
@@ -230,7 +231,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         publishStreams.values().forEach(stream -> stream.end(why));
     }
 
-    /** Ends all open PublishStreams as those of another producer with the same id do. */
+    /** Fences all open publish streams, as if another producer with the same id had connected. */
     synchronized void fence() {
         publishStreams.values().forEach(stream -> stream.end(FakeErrors.of(Status.ABORTED, Reasons.PRODUCER_FENCED)));
     }

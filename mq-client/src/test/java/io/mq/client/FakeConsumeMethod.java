@@ -10,7 +10,7 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
-/** {@code Consume} with answers that are bytes, as a broker makes them. */
+/** A {@code Consume} method whose responses are raw bytes, as in the real broker. */
 final class FakeConsumeMethod {
 
     private static final MethodDescriptor<ConsumeRequest, byte[]> DESCRIPTOR =
@@ -20,7 +20,7 @@ final class FakeConsumeMethod {
 
     private FakeConsumeMethod() {}
 
-    /** The broker's service, with this in the place of the generated method. */
+    /** Returns the broker's service with the generated {@code Consume} method replaced by this one. */
     static ServerServiceDefinition inPlaceOfGenerated(FakeBroker broker, FakeGroups groups) {
         ServerServiceDefinition generated = broker.bindService();
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(MessageQueueServiceGrpc.SERVICE_NAME);

@@ -23,10 +23,10 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One Consume of a fake broker, guarded by it. */
+/** One Consume call of a fake broker. Guarded by the broker. */
 final class FakeConsumeStream implements StreamObserver<ConsumeRequest> {
 
-    /** Where a partition is that is being sent. */
+    /** The delivery position in one partition. */
     static final class Reading {
         final long generation;
         long offset;
@@ -51,7 +51,7 @@ final class FakeConsumeStream implements StreamObserver<ConsumeRequest> {
     FakeConsumeStream(FakeGroups groups, StreamObserver<byte[]> answers) {
         this.groups = groups;
         this.answers = answers;
-        // Otherwise, to send something to a client that is just gone would be an error of the test.
+        // Without a cancel handler, sending to a client that has just disconnected would throw and fail the test.
         ((ServerCallStreamObserver<byte[]>) answers).setOnCancelHandler(() -> {});
     }
 
@@ -144,7 +144,7 @@ final class FakeConsumeStream implements StreamObserver<ConsumeRequest> {
         send(ConsumeResponse.newBuilder().setHeartbeat(Heartbeat.getDefaultInstance()));
     }
 
-    /** Sends what there is, one batch to a frame, within the credit. */
+    /** Sends the available batches, one per response, while the consumer has credit. */
     void deliver() {
         readings.forEach((partition, reading) -> {
             for (RecordBatch batch : groups.broker().log(partition.topic(), partition.partition()).batches) {

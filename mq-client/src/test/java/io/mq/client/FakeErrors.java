@@ -9,7 +9,7 @@ import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Map;
 
-/** Statuses as mq makes them. */
+/** Builds error statuses in the same format as the real server. */
 final class FakeErrors {
 
     private FakeErrors() {}

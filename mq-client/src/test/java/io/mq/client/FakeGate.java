@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Notes who calls what, and lets in whoever signs in as the test wants it. */
+/** Records each call with its credentials, and accepts only the credentials that the test expects. */
 final class FakeGate implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =

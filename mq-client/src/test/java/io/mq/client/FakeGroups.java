@@ -14,12 +14,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The consumers of a fake broker, which guards them. Has one group, whatever its name. */
+/** The consumers of a fake broker. All group names refer to one group. Guarded by the broker. */
 final class FakeGroups {
 
     Duration heartbeatInterval = Duration.ofMillis(200);
 
-    /** Says nothing more to anyone. */
+    /** Whether the broker has stopped sending anything to its consumers. */
     volatile boolean silent;
 
     private final FakeBroker broker;
@@ -160,7 +160,7 @@ final class FakeGroups {
         stream.committed(commit, now);
     }
 
-    /** Moves the group, as a seek does: its member is assigned the partition anew. */
+    /** Simulates a seek: moves the committed offset, and assigns the partition to its owner again. */
     void seek(TopicPartition partition, long offset) {
         committed.put(partition, offset);
         FakeConsumeStream owner = owners.get(partition);
@@ -169,7 +169,7 @@ final class FakeGroups {
         }
     }
 
-    /** Lets another consumer, of whom nothing else is known, have the partition for a moment. */
+    /** Increments the partition's generation, as if another consumer had briefly owned it. */
     void stealOnce(TopicPartition partition) {
         synchronized (broker) {
             generations.merge(partition, 1L, Long::sum);
@@ -225,7 +225,7 @@ final class FakeGroups {
         }
     }
 
-    /** Ends all open streams as those of another consumer with the same id do. */
+    /** Fences all open streams, as if another consumer with the same id had connected. */
     void fence() {
         synchronized (broker) {
             members.forEach(stream -> stream.end(FakeErrors.of(Status.ABORTED, "MEMBER_FENCED")));

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Says which server leads: what a test wants it to say. At first, that nobody does.
+ * Reports the leader that the test has set. Initially there is no leader.
  *
- * <p>Guarded by itself.
+ * <p>Guarded by {@code this}.
  */
 final class FakeLeaderService extends AdminServiceImplBase {
 
@@ -26,12 +26,12 @@ final class FakeLeaderService extends AdminServiceImplBase {
         answers.onNext(current);
     }
 
-    /** @param address empty for the server that answers */
+    /** @param address the leader's address, or empty if the responding server is the leader */
     synchronized void leads(String address) {
         say(current.toBuilder().setNodeId("n").setGrpcAddress(address).build());
     }
 
-    /** With several shards: where each is led. */
+    /** Sets the address of each shard's leader. */
     synchronized void lead(List<String> addresses) {
         Leader.Builder next = current.toBuilder()
                 .setNodeId("n")
@@ -44,7 +44,7 @@ final class FakeLeaderService extends AdminServiceImplBase {
         say(next.build());
     }
 
-    /** Makes a promise, and does not keep it. */
+    /** Announces a heartbeat within the given time, but never sends it. */
     synchronized void willSpeakWithin(Duration time) {
         say(current.toBuilder().setNextWithin(Times.toProto(time)).build());
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One partition of a fake broker: stored batches, and what each producer has stored. Guarded by the broker. */
+/** One partition of a fake broker, with its stored batches and the state of each producer. Guarded by the broker. */
 final class FakeLog {
 
-    /** As many last batches of a producer are told from new ones. */
+    /** The number of recent batches per producer that are recognized as duplicates. */
     private static final int REMEMBERED = 64;
 
     final List<RecordBatch> batches = new ArrayList<>();
@@ -28,7 +28,7 @@ final class FakeLog {
         return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).nextOffset();
     }
 
-    /** Where this very batch was stored before. */
+    /** Returns the offset at which this batch was already stored, if it is a duplicate. */
     Optional<Long> duplicateOf(RecordBatch batch) {
         ProducerState state = producers.get(batch.producerId());
         return state == null ? Optional.empty() : Optional.ofNullable(state.offsets.get(batch.baseSequence()));

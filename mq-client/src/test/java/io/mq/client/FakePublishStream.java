@@ -23,7 +23,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One PublishStream of a fake broker, which guards it. */
+/** One PublishStream call of a fake broker. Guarded by the broker. */
 final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
 
     private static final Failed IN_DOUBT =
@@ -39,7 +39,7 @@ final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
     FakePublishStream(FakeBroker broker, StreamObserver<PublishStreamResponse> answers) {
         this.broker = broker;
         this.answers = answers;
-        // Otherwise, to send something to a client that is just gone would be an error of the test.
+        // Without a cancel handler, sending to a client that has just disconnected would throw and fail the test.
         ((ServerCallStreamObserver<PublishStreamResponse>) answers).setOnCancelHandler(() -> {});
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A real server, on a port of this host, of what a fake answers. One fake may have several. */
+/** A real gRPC server on a local port that serves a fake service. Several servers may share one fake. */
 final class FakeServer implements AutoCloseable {
 
     private final Server server;
@@ -31,7 +31,7 @@ final class FakeServer implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** Counts calls that arrive, by the names of their methods. */
+    /** Counts incoming calls by method name. */
     private static final class StartedCalls implements ServerInterceptor {
 
         private final Map<String, LongAdder> byMethod = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class FakeServer implements AutoCloseable {
         }
     }
 
-    /** @param port 0 for any that is free */
+    /** @param port the port to listen on, or 0 for any free port */
     static FakeServer start(ServerServiceDefinition service, int port, ServerCredentials credentials) {
         return start(List.of(service), port, credentials);
     }
@@ -74,7 +74,7 @@ final class FakeServer implements AutoCloseable {
         return start(List.of(services), 0, InsecureServerCredentials.create());
     }
 
-    /** How many calls of a method have arrived. */
+    /** Returns the number of calls received for the method. */
     int calls(String method) {
         return calls.of(method).intValue();
     }
@@ -87,7 +87,7 @@ final class FakeServer implements AutoCloseable {
         return "localhost:" + port;
     }
 
-    /** Loses every connection. */
+    /** Stops the server and drops all connections. */
     @Override
     public void close() {
         try {

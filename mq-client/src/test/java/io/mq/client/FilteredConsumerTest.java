@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A log group whose filter leaves gaps in the offsets: before, between and behind its messages. */
+/** Tests a log group whose filter leaves offset gaps before, between and after its messages. */
 class FilteredConsumerTest extends WithRealBroker {
 
     private static final String READERS = "readers";
@@ -25,7 +25,7 @@ class FilteredConsumerTest extends WithRealBroker {
         admin.alterGroup(READERS, GroupSettings.NONE.withFilter("wanted = 'true'"))
                 .join();
         publishRound();
-        // The credit is far less than is filtered, and has to come back all the same.
+        // The credit is far smaller than the filtered data, so filtered messages must not use it up.
         consumer = client.consumer(ConsumerConfig.group(READERS, TOPIC)
                 .credit(2000, 10)
                 .autoCommit(Duration.ofMillis(20))

@@ -3,25 +3,25 @@ package io.mq.client;
 import io.mq.proto.Failed;
 import java.time.Duration;
 
-/** What a fake broker does with a frame that arrives. */
+/** How a fake broker handles an incoming frame. */
 sealed interface FrameFate {
 
-    /** Stores and answers it, as a broker does. */
+    /** Stores and acknowledges the frame, as a real broker does. */
     record Store() implements FrameFate {}
 
-    /** Stores it, and breaks the stream instead of answering. */
+    /** Stores the frame, and breaks the stream instead of responding. */
     record StoreAndBreak() implements FrameFate {}
 
-    /** Breaks the stream without storing it. */
+    /** Breaks the stream without storing the frame. */
     record Break() implements FrameFate {}
 
-    /** Stores it and never answers. */
+    /** Stores the frame and never responds. */
     record StoreAndKeepSilent() implements FrameFate {}
 
-    /** Neither stores nor answers it. */
+    /** Neither stores the frame nor responds. */
     record KeepSilent() implements FrameFate {}
 
-    /** Answers that it has failed. */
+    /** Responds with a failure. */
     record Fail(int code, String reason, boolean retryable, Duration retryAfter) implements FrameFate {
 
         Failed toProto() {
@@ -35,7 +35,7 @@ sealed interface FrameFate {
         }
     }
 
-    /** Answers that whether it will be stored is unknown, as a leader does that is deposed meanwhile. */
+    /** Reports an unknown outcome, as a leader does when it loses leadership during the write. */
     record Doubt(boolean isStored) implements FrameFate {}
 
     FrameFate STORE = new Store();

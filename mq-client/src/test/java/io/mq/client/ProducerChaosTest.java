@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever happens to frames and streams, what was confirmed is stored once and in order. */
+/** Despite frame and stream failures, every confirmed message is stored exactly once and in order. */
 @Timeout(120)
 class ProducerChaosTest {
 
@@ -64,7 +64,7 @@ class ProducerChaosTest {
             case 0 -> new FrameFate.Break();
             case 1 -> new FrameFate.StoreAndBreak();
             case 2 -> FrameFate.REFUSE;
-            // Rarer than others: the client waits before it opens another stream.
+            // An unknown outcome is injected less often, because the client backs off before it opens another stream.
             case 3 ->
                 random.nextInt(4) == 0
                         ? new FrameFate.Doubt(random.nextBoolean())
@@ -95,7 +95,7 @@ class ProducerChaosTest {
                 confirmed.add("m" + i);
             } else if (future.handle((published, failure) -> ((MqException) failure).isOutcomeUnknown())
                     .join()) {
-                // Stored, but refused when it was sent again to learn where.
+                // The message may have been stored, but the retry that would have returned its offset was refused.
                 uncertain.add("m" + i);
             }
         }

@@ -277,7 +277,7 @@ class ProducerTest {
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
     }
 
-    /** The frame is in doubt when the stream breaks: a change of leaders. */
+    /** Simulates a leader change: the frame's outcome is still unknown when the stream breaks. */
     @Test
     void frameInDoubtIsNotStoredTwiceWhereTheStreamBreaksBeforeItIsSentAgain() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
@@ -289,7 +289,7 @@ class ProducerTest {
         assertThat(futures.get(0).join().duplicate()).isTrue();
     }
 
-    /** What refuses every frame with one of these messages in it. */
+    /** Returns a handler that rejects every frame containing one of these payloads. */
     private static Function<io.mq.proto.PublishFrame, FrameFate> refusing(String... payloads) {
         Set<String> refused = Set.of(payloads);
         return frame ->
@@ -336,7 +336,8 @@ class ProducerTest {
         send(producer, 1, 1024);
         broker.letGo();
         producer.flush();
-        // Ten times two halves, and again what was behind a refused one: not one frame for each message.
+        // Ten bisections, plus resends of the frames after a rejected one, need far fewer frames than there are
+        // messages.
         assertThat(broker.framesSeen()).isLessThan(100);
         assertThat(broker.stored(0)).isEqualTo(without(numbered(0, 1024), "m700"));
     }
@@ -407,7 +408,7 @@ class ProducerTest {
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 6));
     }
 
-    /** Otherwise they would put an end to each other for ever. */
+    /** Otherwise the two producers would fence each other forever. */
     @Test
     void producerWhoseNumberAnotherHasTakenMeanwhileEnds() throws Exception {
         ProducerConfig config = config().producerId(7).build();
@@ -465,7 +466,7 @@ class ProducerTest {
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
         broker.goAway();
         MqException failure = failureOf(send(producer, 0, 1).get(0));
-        // Whether the loss of the connection or the message comes first is a matter of luck.
+        // The reason depends on whether the client notices the lost connection before it sends the message.
         assertThat(failure.reason()).isIn(MqException.DELIVERY_TIMEOUT, MqException.OUTCOME_UNKNOWN);
         assertThat(failureOf(send(producer, 1, 2).get(0)).reason()).isEqualTo(MqException.DELIVERY_TIMEOUT);
         assertThat(producer.bufferedBytes()).isZero();

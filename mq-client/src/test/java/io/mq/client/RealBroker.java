@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** The real broker and its gRPC server in this process, on the same port in each of its lives. */
+/** Runs the real broker and its gRPC server in this process. The port stays the same across restarts. */
 final class RealBroker {
 
     private final InMemoryCheckpointStore checkpoints = new InMemoryCheckpointStore();

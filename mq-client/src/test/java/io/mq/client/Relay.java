@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** Stands between a client and a test's server, to lose answers and connections. */
+/** A TCP proxy between a client and a test server that can drop responses and connections. */
 final class Relay implements AutoCloseable {
 
     private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
@@ -60,12 +60,12 @@ final class Relay implements AutoCloseable {
         return MqClient.forAddress("127.0.0.1", entrance.getLocalPort()).build();
     }
 
-    /** Until the next cut. */
+    /** Drops all responses until the next {@link #cut}. */
     void loseAnswers() {
         losesAnswers = true;
     }
 
-    /** Ends all connections, and takes none until it is mended. */
+    /** Closes all connections, and rejects new ones until {@link #mend} is called. */
     synchronized void cut() throws IOException {
         isCut = true;
         for (Socket socket : sockets) {

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three servers that share what they store and say which of them leads; the client is given the first two. */
+/**
+ * Uses three servers that share their stored data and report the leader. The client is configured with the first two.
+ */
 @Timeout(60)
 class RouteTest {
 
@@ -180,7 +182,7 @@ class RouteTest {
         }
     }
 
-    /** Both shards' streams go by one connection there. */
+    /** The streams of both shards share one connection to that server. */
     @Test
     void serverThatLeadsTwoShardsAndIsGoneIsLeftByBoth() {
         broker.createTopic("spread", 3);
@@ -204,7 +206,7 @@ class RouteTest {
         }
     }
 
-    /** A number that ends streams in one shard must not end those in another. */
+    /** Fencing a producer id in one shard must not fence the streams in another shard. */
     @Test
     void eachShardKnowsTheProducerByANumberOfItsOwn() {
         assertThat(PublishLanes.idIn(42, 0)).isEqualTo(42);

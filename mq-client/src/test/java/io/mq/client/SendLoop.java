@@ -3,7 +3,9 @@ package io.mq.client;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Measures {@link Producer#send} against a server that does nothing: messages a second and bytes allocated for each. */
+/**
+ * Benchmarks {@link Producer#send} against a no-op server. Reports messages per second and bytes allocated per message.
+ */
 final class SendLoop {
 
     private SendLoop() {}

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Users and tokens, at two servers that want them; the second one leads. */
+/** Tests password and token authentication against two servers that require it. The second server is the leader. */
 @Timeout(60)
 class SignInTest {
 
@@ -86,7 +86,7 @@ class SignInTest {
         assertThat(gate.calls).hasSize(2);
     }
 
-    /** As the server does where a token has reached its end. */
+    /** The test ends the streams as the server does when a token expires. */
     @Test
     void streamsThatOutliveTheirTokenGoOnWithTheNext() {
         gate.expect("Bearer first");
@@ -175,7 +175,7 @@ class SignInTest {
 
     // ---- plain text
 
-    /** A connection that is there already, by what gRPC tells of it. */
+    /** Returns gRPC's description of an established connection. */
     private static RequestInfo connection(String address, SecurityLevel level) throws UnknownHostException {
         InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(address), 50051);
         return new RequestInfo() {
@@ -203,7 +203,7 @@ class SignInTest {
         };
     }
 
-    /** @return what is put into a call there */
+    /** Returns the authorization header that a call on this connection would carry. */
     private static String sentTo(RequestInfo connection, boolean isPlainTextAllowed) {
         AtomicReference<String> sent = new AtomicReference<>();
         SignIn.as("secret")

@@ -10,10 +10,10 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An address of this host at which connections are neither taken nor refused, as of a host that is gone. */
+/** A local address at which connections are neither accepted nor refused, as if the host were down. */
 final class SilentAddress implements AutoCloseable {
 
-    /** Nobody accepts, and once its queue is full, the kernel passes over who else knocks. */
+    /** This socket never accepts. Once its backlog is full, the kernel ignores further connection attempts. */
     private final ServerSocket listening;
 
     private final List<Socket> queued = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Answers frames without looking at them, so that a producer can be measured and nothing else. */
+/** Acknowledges frames without processing them, so that a benchmark measures only the producer. */
 final class SinkService implements AutoCloseable {
 
     private final Server server;

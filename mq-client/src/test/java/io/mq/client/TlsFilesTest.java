@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS from PEM files, to servers that want a certificate of the client, too. Each vouches for itself. */
+/** Tests mutual TLS configured from PEM files. All certificates are self-signed. */
 @Timeout(60)
 @Tag("slow")
 @SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
@@ -112,11 +112,11 @@ class TlsFilesTest {
                         .build()) {
             MqException ofStream = catchThrowableOfType(MqException.class, () -> client.producer(TOPIC));
 
-            assertThat(ofStream).hasMessageContaining("a server with TLS");
+            assertThat(ofStream).hasMessageContaining("the server requires TLS");
             assertThat(client.admin().deleteTopic(TOPIC))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
-                    .withMessageContaining("a server with TLS");
+                    .withMessageContaining("the server requires TLS");
         }
     }
 
@@ -128,7 +128,7 @@ class TlsFilesTest {
         TlsFiles files = TlsFiles.read(authorities, chain, key);
         Files.copy(chain(server), authorities, StandardCopyOption.REPLACE_EXISTING);
         Files.copy(chain(known), chain, StandardCopyOption.REPLACE_EXISTING);
-        // Half of the new files are there: the certificate is not used without its key.
+        // Only the certificate has been replaced so far, and it must not be used without its key.
         files.readAgain();
         Files.copy(key(known), key, StandardCopyOption.REPLACE_EXISTING);
         files.readAgain();
@@ -160,7 +160,7 @@ class TlsFilesTest {
         assertRefused(client.certificate(chain(known), chain(known)), chain(known) + " has no private key");
         assertRefused(
                 client.certificate(chain(known), key(unknown)),
-                key(unknown) + " is not that of",
+                key(unknown) + " does not match",
                 chain(known).toString());
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Over TLS, to a server that calls itself localhost. */
+/** Tests TLS connections to a server whose certificate is issued for localhost. */
 @Timeout(60)
 @Tag("slow")
 @SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
@@ -90,7 +90,7 @@ class TlsTest {
         }
     }
 
-    /** Each server of a list is held to its own name, not to that of the first. */
+    /** Each server's certificate is verified against its own host name, not against the first name in the list. */
     @Test
     void serverFurtherDownTheListIsCheckedByItsOwnName() throws Exception {
         try (DeadAddress dead = new DeadAddress();

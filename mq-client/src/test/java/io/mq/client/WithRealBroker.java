@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test a broker of its own with a topic of one partition and a queue group, and a client of it. */
+/** Gives each test its own broker and client, with a single-partition topic and a queue group. */
 @Timeout(90)
 abstract class WithRealBroker {
 
@@ -26,7 +26,10 @@ abstract class WithRealBroker {
     /** Each delivery as {@code payload#attempt}. */
     final List<String> begun = new CopyOnWriteArrayList<>();
 
-    /** Each settlement as {@code payload STATE} or {@code payload REASON}, with a question mark where it may have counted. */
+    /**
+     * Each settlement as {@code payload STATE} or {@code payload REASON}, with a question mark if its outcome is
+     * unknown.
+     */
     final List<String> settled = new CopyOnWriteArrayList<>();
 
     RealBroker broker;
@@ -56,7 +59,7 @@ abstract class WithRealBroker {
         broker.stop();
     }
 
-    /** What a payload has before a colon is its key. */
+    /** Publishes the payloads. If a payload contains a colon, the text before the colon is its key. */
     void publish(String... payloads) {
         Stream.of(payloads)
                 .map(text -> text.contains(":")
