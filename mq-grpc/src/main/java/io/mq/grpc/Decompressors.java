@@ -54,31 +54,31 @@ enum Decompressors implements Decompressor {
     public InputStream decompress(InputStream compressed) {
         return new InputStream() {
 
-            private InputStream restored;
+            private InputStream decompressed;
 
-            private InputStream restored() throws IOException {
-                if (restored == null) {
-                    restored = open(compressed);
+            private InputStream decompressed() throws IOException {
+                if (decompressed == null) {
+                    decompressed = open(compressed);
                 }
-                return restored;
+                return decompressed;
             }
 
             @Override
             public int read() throws IOException {
-                return restored().read();
+                return decompressed().read();
             }
 
             @Override
             public int read(byte[] target, int at, int length) throws IOException {
-                return restored().read(target, at, length);
+                return decompressed().read(target, at, length);
             }
 
             @Override
             public void close() throws IOException {
-                if (restored == null) {
+                if (decompressed == null) {
                     compressed.close();
                 } else {
-                    restored.close();
+                    decompressed.close();
                 }
             }
         };
