@@ -11,10 +11,10 @@
   <artifactId>mq-web</artifactId>
   <packaging>war</packaging>
   <name>mq-web</name>
-  <description>The HTTP edge: REST, metrics and the console.</description>
+  <description>The HTTP API: REST, metrics and the console.</description>
 
   <properties>
-    <!-- That of Payara Micro. -->
+    <!-- The Jersey version that Payara Micro bundles. -->
     <jersey.version>3.1.11</jersey.version>
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
@@ -55,7 +55,7 @@
       <type>pom</type>
       <scope>provided</scope>
     </dependency>
-    <!-- Payara Micro has them: its HTTP server, and what reads YAML. -->
+    <!-- Payara Micro provides the HTTP server and the YAML parser. -->
     <dependency>
       <groupId>org.glassfish.grizzly</groupId>
       <artifactId>grizzly-http-server</artifactId>
@@ -68,7 +68,7 @@
       <version>2.4</version>
       <scope>provided</scope>
     </dependency>
-    <!-- The JAX-RS of Payara Micro, on its HTTP server, without the rest of it. -->
+    <!-- Tests run Jersey on Grizzly without the rest of Payara Micro. -->
     <dependency>
       <groupId>org.glassfish.jersey.containers</groupId>
       <artifactId>jersey-container-grizzly2-servlet</artifactId>
@@ -119,7 +119,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- As dependencies, WebJars would end up in the EAR's lib, from where nothing is served. -->
+          <!-- As dependencies, WebJars would end up in the EAR's lib directory, which is not served. -->
           <execution>
             <id>console-libraries</id>
             <phase>prepare-package</phase>
@@ -179,7 +179,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The whole server is held to the same contract of requests. -->
+          <!-- The system tests run RequestsContract against the complete server. -->
           <execution>
             <id>test-jar</id>
             <goals>

@@ -3,7 +3,7 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/web-app_6_0.xsd"
          version="6.0">
-  <!-- Of all errors that no resource answers: io.mq.web.ErrorPage. -->
+  <!-- io.mq.web.ErrorPage renders all errors that no resource handles. -->
   <error-page>
     <location>/problem</location>
   </error-page>

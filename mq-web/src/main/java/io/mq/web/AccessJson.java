@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What is said about users, tokens and rules, in JSON. */
+/** The JSON representations of users, tokens, rules, quotas and audit events. */
 final class AccessJson {
 
     private AccessJson() {}
@@ -38,7 +38,7 @@ final class AccessJson {
         return List.copyOf(new TreeSet<>(names));
     }
 
-    /** @param name missing for somebody who has not signed in */
+    /** @param name absent for an anonymous caller */
     public record Me(String name, List<String> roles, String signIn, Rights may) {
         static Me of(Session session, Optional<String> topic, Optional<String> group) {
             Grant grant = session.grant();
@@ -58,10 +58,10 @@ final class AccessJson {
         }
     }
 
-    /** The operations that are allowed with the topic and group that were named, or else with some. */
+    /** The operations allowed on the requested topic and group, or on at least one if the request names none. */
     public record Rights(List<String> cluster, List<String> topic, List<String> group) {}
 
-    /** @param password missing for one who comes with a certificate or a token alone */
+    /** @param password absent for a user who authenticates only with a certificate or a token */
     public record CreateUser(@Required String name, String password, List<String> roles) {
 
         Set<String> roleSet() {
@@ -69,7 +69,7 @@ final class AccessJson {
         }
     }
 
-    /** What is missing stays as it is. */
+    /** Omitted members stay unchanged. */
     public record AlterUser(String password, List<String> roles) {
 
         Optional<Set<String>> roleSet() {
@@ -87,30 +87,29 @@ final class AccessJson {
 
     public record UserList(List<UserDetails> users) {}
 
-    /** What a rule does. */
     enum Effect {
         ALLOW,
         DENY;
 
-        /** As requests name it. */
+        /** Returns the spelling that requests use. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** @param user null, like the other, where it is not given */
+    /** Exactly one of the arguments must be non-null. */
     static Subject subject(String user, String role) {
         if ((user == null) == (role == null)) {
-            throw Field.invalid("user", "or role must be there, and only one of them");
+            throw Field.invalid("user", "or role is required, but only one of them");
         }
         return user == null ? Subject.role(role) : Subject.user(user);
     }
 
     /**
-     * How much somebody may use; see {@link Bound}. What is missing has no bound.
+     * The quota of a user or role; see {@link Bound}. An omitted member means no limit.
      *
-     * @param role each user who has it; in place of {@code user}
+     * @param role an alternative to {@code user}; the quota applies to each user with this role
      */
     public record QuotaJson(
             String user,
@@ -152,9 +151,9 @@ final class AccessJson {
     public record QuotaList(List<QuotaJson> quotas) {}
 
     /**
-     * Lets a user, or all who have a role, do something.
+     * Allows or denies operations to a user or a role.
      *
-     * @param effect allow where it is missing
+     * @param effect defaults to allow
      * @param resource such as {@code topic:orders.*}, {@code group:%u-*} or {@code cluster}
      */
     public record AddRule(
@@ -177,7 +176,7 @@ final class AccessJson {
         }
     }
 
-    /** @param rule as people read it */
+    /** @param rule the rule in human-readable form */
     public record RuleDetails(
             String id, String effect, String user, String role, List<String> operations, String resource, String rule) {
 
@@ -202,11 +201,11 @@ final class AccessJson {
     public record RuleList(List<RuleDetails> rules) {}
 
     /**
-     * Lets a program do what its owner may do, or less.
+     * Creates a token with all or some of its owner's permissions.
      *
-     * @param owner the caller where it is missing
-     * @param expiresIn such as {@code 90d}; without an end where it is missing
-     * @param limits what it is good for, such as {@code publish topic:orders}; all that its owner may do where it is missing
+     * @param owner defaults to the caller
+     * @param expiresIn such as {@code 90d}; by default the token never expires
+     * @param limits the token's scope, such as {@code publish topic:orders}; defaults to all of the owner's permissions
      */
     public record CreateToken(@Required String label, String owner, Duration expiresIn, List<String> limits) {
 
@@ -233,7 +232,7 @@ final class AccessJson {
 
     public record TokenList(List<TokenDetails> tokens) {}
 
-    /** @param secret is shown this once */
+    /** @param secret returned only in this response */
     public record CreatedToken(String secret, TokenDetails token) {
 
         static CreatedToken of(NewToken created) {
@@ -241,7 +240,7 @@ final class AccessJson {
         }
     }
 
-    /** @param rule that decides; missing where none is about it */
+    /** @param rule the deciding rule; absent if no rule applies */
     public record Explanation(boolean allowed, String rule) {
 
         static Explanation of(Decision decision) {
@@ -251,7 +250,7 @@ final class AccessJson {
         }
     }
 
-    /** One line of the audit; what the line does not say is empty. */
+    /** One entry of the audit log. Members that do not apply are empty. */
     public record AuditEvent(
             String time, String user, String address, String action, String object, String outcome, String detail) {
 

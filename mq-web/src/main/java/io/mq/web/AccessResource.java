@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Who may do what. Every node answers for all. */
+/** Manages users, rules, quotas and tokens. Every node serves these requests for the whole cluster. */
 @Path(AccessResource.PATH)
 @RequestScoped
 @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
@@ -164,7 +164,7 @@ public class AccessResource {
         return gone(session.access().deleteToken(id));
     }
 
-    /** Which rule lets somebody do something, or keeps them from it. */
+    /** Returns the rule that allows or denies an operation to a user. */
     @GET
     @CaughtUp
     @Path("why")
@@ -175,7 +175,7 @@ public class AccessResource {
         return Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource));
     }
 
-    /** Each node has an audit of its own. */
+    /** Each node has its own audit log. */
     @GET
     @Path("audit")
     public CompletionStage<AuditEventList> audit(

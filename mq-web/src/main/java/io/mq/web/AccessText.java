@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Users, tokens, rules and keys as tables and sentences, for whoever asks for plain text. */
+/** Renders the responses of access control and shredding for clients that accept plain text. */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class AccessText implements MessageBodyWriter<Record> {
@@ -57,7 +57,7 @@ public class AccessText implements MessageBodyWriter<Record> {
             return shredded.text();
         }
         if (content instanceof Me me) {
-            return me.name() == null ? "nobody has signed in\n" : "%s %s\n".formatted(me.name(), me.roles());
+            return me.name() == null ? "not authenticated\n" : "%s %s\n".formatted(me.name(), me.roles());
         }
         if (content instanceof UserList list) {
             return table(List.of("user", "roles", "password"), list.users(), AccessText::row);
@@ -100,7 +100,7 @@ public class AccessText implements MessageBodyWriter<Record> {
             return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
         }
         Explanation why = (Explanation) content;
-        String rule = why.rule() == null ? "no rule is about it, or the token is not good for it" : why.rule();
+        String rule = why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
         return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule);
     }
 
@@ -139,7 +139,10 @@ public class AccessText implements MessageBodyWriter<Record> {
                 token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()));
     }
 
-    /** Callers choose some of these texts, which must neither begin a row nor steer the reader's terminal. */
+    /**
+     * Replaces control characters: callers supply some of these values, and must not be able to forge a row or control
+     * the reader's terminal.
+     */
     private static List<String> row(AuditEvent event) {
         return Stream.of(
                         event.time(),

@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Turns the broker's futures into the response of one request. The thread that completes a future also runs what depends on
- * it, JAX-RS included, and may be the journal's. So resources pass every future through this class, which continues on one of
- * the HTTP server's worker threads.
+ * Turns the broker's futures into the response to one request. The thread that completes a future also runs its
+ * dependent stages, including JAX-RS, and may be the journal thread. Resources therefore pass every future through this
+ * class, which continues on an HTTP worker thread.
  */
 public final class Answers {
 
-    /** Added to what a read lacked, for what it loads next. */
+    /** Reserved in addition to the memory that a failed read needed, so that the retry can load further data. */
     private static final int RETRY_MARGIN_BYTES = 64 << 10;
 
     private final Exchange exchange;
@@ -38,7 +38,7 @@ public final class Answers {
         return exchange;
     }
 
-    /** Completes as the given stage does, but on a worker thread, also if it fails. */
+    /** Completes like the given stage, but on a worker thread, even if the stage fails. */
     <T> CompletableFuture<T> after(CompletionStage<T> stage) {
         return stage.whenCompleteAsync((value, failure) -> {}, exchange.executor())
                 .toCompletableFuture();
@@ -49,9 +49,9 @@ public final class Answers {
     }
 
     /**
-     * Reads messages within the memory budget. If the read fails for lack of memory, waits for that memory and reads again.
+     * Reads messages within the memory budget. If the read fails for lack of memory, waits for that memory and retries.
      *
-     * @param read must ask its argument whether it may hold so many bytes, and must have no effect if it may not
+     * @param read must request memory from its argument, in bytes, and must have no effect if the request is denied
      */
     <T> CompletableFuture<T> load(Function<LongPredicate, CompletionStage<T>> read) {
         HttpMemory.Charge memory = exchange.responseMemory();
@@ -73,8 +73,8 @@ public final class Answers {
     }
 
     /**
-     * As {@link #load}, for a read whose size is known only afterwards. Its result is charged or dropped on the thread that
-     * read it, so that each of those threads holds at most one result that is not charged.
+     * Like {@link #load}, for a read whose size is known only afterwards. The reading thread charges the result to the
+     * budget or drops it, so each such thread holds at most one uncharged result.
      */
     <T> CompletableFuture<T> loadAndMeasure(Supplier<CompletionStage<T>> read, ToLongFunction<T> bytes) {
         return load(budget -> read.get().thenApply(result -> {
@@ -90,7 +90,7 @@ public final class Answers {
         return exchange.responseMemory().refusal();
     }
 
-    /** Sends JSON with messages in it. The entity gets their keys and payloads from {@link MessageBody#encode}. */
+    /** Sends JSON that contains messages. The entity must get keys and payloads from {@link MessageBody#encode}. */
     <R> CompletionStage<R> sendJson(Encoding encoding, Function<MessageBody, R> entity) {
         MessageBody body = new MessageBody(encoding);
         return send(Response.ok().type(MediaType.APPLICATION_JSON), body.appendJson(entity.apply(body)));
@@ -102,9 +102,9 @@ public final class Answers {
     }
 
     /**
-     * Writes the response past JAX-RS, whose writers cannot pause for a slow client.
+     * Writes the response directly, because JAX-RS writers cannot pause for a slow client.
      *
-     * @return completes with null when the response is written, which leaves JAX-RS only to end the request
+     * @return completes with null once the response is written, so that JAX-RS only ends the request
      */
     <R> CompletionStage<R> stream(Response.ResponseBuilder builder, BodySource body) {
         Response head = builder.build();
@@ -119,7 +119,7 @@ public final class Answers {
         return new BodyPump(exchange, response, body).start(!isHead).thenApply(ended -> null);
     }
 
-    /** Never reaches a client: {@link #load} reads again. */
+    /** Never reaches a client, because {@link #load} retries. */
     private static final class NoMemoryException extends RuntimeException {
 
         private static final long serialVersionUID = 1;

@@ -1,15 +1,14 @@
 package io.mq.web;
 
+import io.mq.web.request.BasePaths;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
 import java.util.Map;
 import java.util.Set;
 
-/** The REST interface, one prefix and one version for all of it. */
-@ApplicationPath(ApiApplication.PATH)
+/** The REST API. All resources share one path prefix and version. */
+@ApplicationPath(BasePaths.API)
 public class ApiApplication extends Application {
-
-    static final String PATH = "/api/v1";
 
     @Override
     public Map<String, Object> getProperties() {

@@ -8,16 +8,16 @@ import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.http.util.RequestURIRef;
 
 /**
- * Has the HTTP server hand on paths that it would answer by itself, with 200 or without a word: those with a {@code %} that
- * encodes nothing, such as {@code /t%ZZ}, with a zero byte or a backslash. They arrive as if that sign were encoded, and the
- * resources refuse such names.
+ * Escapes paths that contain an invalid percent-encoding (such as {@code /t%ZZ}), a zero byte or a backslash. Grizzly
+ * would otherwise handle them itself, with status 200 or without an explanation. Once escaped, they reach the
+ * resources, which reject the invalid name.
  */
 final class BarePercent extends HttpServerProbe.Adapter {
 
     private static final Pattern BARE = Pattern.compile("%(?![0-9A-Fa-f]{2})|%(?=00|5[Cc])");
 
     @Override
-    @SuppressWarnings("rawtypes") // So is the probe.
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
         RequestURIRef path = request.getRequest().getRequestURIRef();
         String sent = path.getURI();

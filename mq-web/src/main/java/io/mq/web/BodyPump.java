@@ -8,12 +8,14 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** Writes a {@link BodySource} to a response. It holds a thread only while the source has a piece and the socket has room. */
+/**
+ * Writes a {@link BodySource} to a response. Holds a thread only while data is available and the socket is writable.
+ */
 final class BodyPump {
 
     private static final Logger LOG = System.getLogger(BodyPump.class.getName());
 
-    /** After so many, other requests get their turn on the thread. */
+    /** After this many pieces, the pump yields the thread to other requests. */
     private static final int PIECES_PER_TURN = 16;
 
     private final Exchange exchange;
@@ -21,7 +23,7 @@ final class BodyPump {
     private final BodySource source;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Asked for and not yet written; else null. */
+    /** The piece that is requested but not yet written, or null. */
     private CompletableFuture<ByteBuffer> next;
 
     BodyPump(Exchange exchange, HttpServletResponse response, BodySource source) {
@@ -30,7 +32,9 @@ final class BodyPump {
         this.source = source;
     }
 
-    /** Completes on a worker thread, also if the client has gone: nobody could be told of a failure. */
+    /**
+     * The result completes on a worker thread. It never fails, because a failure could no longer be sent to the client.
+     */
     CompletableFuture<Void> start(boolean isBodyWanted) {
         if (!isBodyWanted) {
             next = CompletableFuture.completedFuture(null);
@@ -47,14 +51,14 @@ final class BodyPump {
                 return;
             }
         } catch (IOException | RuntimeException e) {
-            LOG.log(Level.DEBUG, "A response has broken off", e);
+            LOG.log(Level.DEBUG, "A response was aborted", e);
             exchange.abort();
         }
         source.close();
         ended.complete(null);
     }
 
-    /** Returns what to wait for, or null if the body has ended or the client has gone. */
+    /** Returns the future to wait for, or null if the body has ended or the client has disconnected. */
     private CompletableFuture<?> writeWhatIsReady() throws IOException {
         for (int i = 0; i < PIECES_PER_TURN && exchange.whenSent().isDone(); i++) {
             if (exchange.isClosed()) {

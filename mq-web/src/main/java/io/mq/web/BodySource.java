@@ -6,17 +6,17 @@ import java.util.concurrent.CompletableFuture;
 /** A response body that is produced piece by piece, as fast as its client reads. */
 interface BodySource {
 
-    /** Negative if it is not known in advance. */
+    /** Returns the length in bytes, or a negative number if it is not known in advance. */
     default long length() {
         return -1;
     }
 
     /**
-     * The next piece, backed by an array, or null at the end. Called on a worker thread, once the piece before is sent. The
-     * future may complete on any thread; if it fails, the connection is closed.
+     * Returns the next piece, backed by an array, or null at the end. Called on a worker thread after the previous
+     * piece is sent. The future may complete on any thread; if it fails, the connection is closed.
      */
     CompletableFuture<ByteBuffer> next();
 
-    /** Called once, whether or not the body was sent whole. */
+    /** Called once, whether or not the whole body was sent. */
     default void close() {}
 }

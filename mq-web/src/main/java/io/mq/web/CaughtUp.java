@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks methods that describe topics or groups. The request waits until this node has applied everything that any node
- * acknowledged before it arrived.
+ * Marks resource methods that must not return stale state. The request waits until this node has applied every change
+ * that any node acknowledged before the request arrived.
  */
 @NameBinding
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Does what {@link CaughtUp} says. */
+/** Implements {@link CaughtUp}. */
 @Provider
 @CaughtUp
 public class CaughtUpFilter implements ContainerRequestFilter {
@@ -27,10 +27,10 @@ public class CaughtUpFilter implements ContainerRequestFilter {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof BrokerException refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw BrokerException.notLeading("nothing is agreed upon in the cluster at the moment; ask again");
+            throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw BrokerException.shuttingDown("ask another, or this one after its restart");
+            throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
         }
     }
 }

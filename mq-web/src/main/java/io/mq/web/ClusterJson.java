@@ -6,18 +6,19 @@ import io.mq.web.request.Required;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** What is said about the cluster, in JSON. */
+/** The JSON representations of the cluster. */
 final class ClusterJson {
 
     private ClusterJson() {}
 
     /**
-     * The cluster as the node sees it that was asked.
+     * The cluster as the responding node sees it.
      *
-     * @param clusterId missing where the node belongs to none, or not yet
-     * @param coordinator the node that says who should lead
-     * @param featureLevel what all nodes keep to
-     * @param featureLevelKnown greater than that until an upgrade has ended
+     * @param clusterId absent if the node has not joined a cluster
+     * @param coordinator the node that proposes each shard's leader
+     * @param featureLevel the feature level that all nodes use
+     * @param featureLevelKnown the highest level that this node supports; exceeds {@code featureLevel} until an upgrade
+     *     is finished
      */
     public record Cluster(
             String clusterId,
@@ -39,14 +40,14 @@ final class ClusterJson {
     }
 
     /**
-     * A node.
+     * A node of the cluster.
      *
-     * @param grpcAddress missing where the node is not there
-     * @param present whether it is there, as far as the node can see that was asked
-     * @param draining whether it is to lead nothing
-     * @param usableDiskBytes missing where it has not answered, as are the next two
-     * @param subscriptions consumers that it serves
-     * @param deliveredPerSecond messages that it sends them, lately
+     * @param grpcAddress absent if the node is unreachable
+     * @param present whether the responding node can reach the node
+     * @param draining whether the node is excluded from leadership
+     * @param usableDiskBytes absent if the node did not respond, like the next two members
+     * @param subscriptions the number of consumers that the node serves
+     * @param deliveredPerSecond the recent rate of messages sent to those consumers
      */
     public record ClusterNode(
             String nodeId,
@@ -75,7 +76,7 @@ final class ClusterJson {
         }
     }
 
-    /** @param leader missing where none is known */
+    /** @param leader absent if no leader is known */
     public record Shard(String name, long term, String leader, List<Replica> replicas) {
 
         static Shard of(ClusterDescription.Shard shard) {
@@ -88,10 +89,10 @@ final class ClusterJson {
     }
 
     /**
-     * A replica that votes.
+     * One node's replica of a shard.
      *
      * @param role {@code LEADER}, {@code FOLLOWER}, {@code OBSERVER}, or {@code ABSENT}
-     * @param lagEntries how many entries of the leader's log it is not known to have; missing where that is not known
+     * @param lagEntries the number of entries in the leader's log that the replica has not confirmed; absent if unknown
      */
     public record Replica(String nodeId, String role, Long lagEntries) {
 

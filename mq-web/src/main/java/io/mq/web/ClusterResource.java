@@ -18,7 +18,7 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The cluster: its nodes, its shards, and what operators do with them. Every node answers for all. */
+/** Describes and manages nodes and shards. Every node serves these requests for the whole cluster. */
 @Path(ClusterResource.PATH)
 @RequestScoped
 @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The cluster as a table, for whoever asks for plain text. */
+/** Renders the cluster as a table for clients that accept plain text. */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class ClusterTable implements MessageBodyWriter<Cluster> {
@@ -51,7 +51,7 @@ public class ClusterTable implements MessageBodyWriter<Cluster> {
                         ? "no cluster\n"
                         : "cluster %s, coordinator %s\n".formatted(cluster.clusterId(), cluster.coordinator()));
         if (cluster.featureLevel() < cluster.featureLevelKnown()) {
-            text.append("feature level %d of %d: `cluster upgrade` ends the upgrade\n"
+            text.append("feature level %d of %d: `cluster upgrade` finishes the upgrade\n"
                     .formatted(cluster.featureLevel(), cluster.featureLevelKnown()));
         }
         for (Shard shard : cluster.shards()) {
@@ -59,7 +59,7 @@ public class ClusterTable implements MessageBodyWriter<Cluster> {
                     .formatted(
                             shard.name(),
                             shard.term(),
-                            shard.leader() == null ? "nobody leads" : "leader " + shard.leader()));
+                            shard.leader() == null ? "no leader" : "leader " + shard.leader()));
         }
         List<List<String>> rows = new ArrayList<>();
         List<String> header = new ArrayList<>(List.of("node", "state"));

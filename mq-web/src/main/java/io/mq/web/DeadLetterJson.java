@@ -11,17 +11,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Dead and parked messages taken together, in JSON. */
+/** The JSON representations of summaries of dead and parked messages, and of bulk operations on them. */
 final class DeadLetterJson {
     private DeadLetterJson() {}
 
-    /** @param text null or empty for dead */
+    /** @param text null or empty means dead */
     static DeliveryState state(String text) {
         return Words.find("state", text, new DeliveryState[] {DeliveryState.DEAD, DeliveryState.PARKED})
                 .orElse(DeliveryState.DEAD);
     }
 
-    /** Either may be null. An empty cause is refused: a variable that was not set must not pick all messages. */
+    /**
+     * Either argument may be null. An empty cause is rejected, so that an unset script variable cannot select all
+     * messages.
+     */
     static FailureFilter filter(String cause, String reason) {
         return new FailureFilter(
                 Optional.ofNullable(cause).map(text -> Words.read("cause", text, Cause.values())),
@@ -39,7 +42,7 @@ final class DeadLetterJson {
         }
     }
 
-    /** @param nextPageToken missing on the last page */
+    /** @param nextPageToken absent on the last page */
     public record DeadLetterQueueList(List<DeadLetterQueue> queues, int total, String nextPageToken) {}
 
     public record FailureReason(String cause, String reason, long count, String firstAt, String lastAt) {
@@ -53,7 +56,7 @@ final class DeadLetterJson {
         }
     }
 
-    /** @param other messages that are in no row */
+    /** @param other the number of messages that {@code reasons} does not cover */
     public record FailureReasonList(List<FailureReason> reasons, long total, long other) {
         static FailureReasonList of(FailureTally tally) {
             List<FailureReason> rows =
@@ -66,7 +69,7 @@ final class DeadLetterJson {
         }
     }
 
-    /** @param expected how many must match, or nothing is done */
+    /** @param expected if set, nothing is discarded unless exactly this many messages match */
     public record Discard(
             String state,
             List<QueueJson.Place> messages,

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Which queues have dead or parked messages. {@link QueueResource} has the messages. */
+/** Lists the queues that have dead or parked messages. {@link QueueResource} serves the messages themselves. */
 @Path("dead-letters")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)

@@ -7,17 +7,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** How bytes are written in JSON. */
+/** The encoding of keys and payloads in JSON. */
 enum Encoding {
     BASE64 {
-        /** Takes both alphabets, with padding or without, as protobuf's JSON does. */
+        /** Accepts the standard and the URL-safe alphabet, with or without padding, like protobuf's JSON mapping. */
         @Override
-        ByteBuffer decode(String field, String text) {
+        public ByteBuffer decode(String field, String text) {
             try {
                 return ByteBuffer.wrap(
                         Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
             } catch (IllegalArgumentException e) {
-                throw Field.invalid(field, "is no base64; set \"encoding\": \"utf8\" to send text");
+                throw Field.invalid(field, "is not valid base64; set \"encoding\": \"utf8\" to send text");
             }
         }
 
@@ -30,23 +30,23 @@ enum Encoding {
     },
     UTF8 {
         @Override
-        ByteBuffer decode(String field, String text) {
+        public ByteBuffer decode(String field, String text) {
             return StandardCharsets.UTF_8.encode(text);
         }
 
-        /** Bytes that are no UTF-8 become U+FFFD: this form is for reading, the other for keeping. */
+        /** Replaces invalid UTF-8 with U+FFFD. This encoding is for display; only base64 is lossless. */
         @Override
         String encode(ByteBuffer bytes) {
             return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
         }
     };
 
-    /** @throws BrokerException for text that is not in this encoding */
-    abstract ByteBuffer decode(String field, String text);
+    /** @throws BrokerException if the text is not valid in this encoding */
+    public abstract ByteBuffer decode(String field, String text);
 
     abstract String encode(ByteBuffer bytes);
 
-    /** As requests name it. */
+    /** Returns the spelling that requests use. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

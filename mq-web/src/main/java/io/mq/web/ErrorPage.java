@@ -8,11 +8,11 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.Response.Status;
 import java.io.IOException;
 
-/** Answers where no resource does: what the application server refuses, and paths that nothing lies at. */
+/** Renders errors that no resource handles: unknown paths, and requests that the application server rejects. */
 @WebServlet(ErrorPage.PATH)
 public class ErrorPage extends HttpServlet {
 
-    /** As web.xml has it. */
+    /** Must match web.xml. */
     static final String PATH = "/problem";
 
     private static String path(HttpServletRequest request) {

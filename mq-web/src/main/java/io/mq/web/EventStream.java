@@ -16,15 +16,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Sends one client the overview again and again, as server-sent events. */
+/** Periodically sends the overview to one client, as server-sent events. */
 final class EventStream implements BodySource {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** Longer than a few lost packets hold a connection up. {@link StalledReaders} makes a stall visible. */
+    /**
+     * Longer than the delay that a few lost packets cause. The socket has a small send buffer, so a stall shows
+     * quickly.
+     */
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
-    /** Each builds an overview of its own in every interval. */
+    /** Limited because each stream builds its own overview in every interval. */
     private static final int STREAMS_MAX = 32;
 
     private static final Semaphore PERMITS = new Semaphore(STREAMS_MAX);
@@ -41,12 +44,12 @@ final class EventStream implements BodySource {
         this.eventsLeft = events;
     }
 
-    /** @throws BrokerException {@link Reason#BROKER_BUSY} */
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many streams are open */
     static CompletionStage<Response> send(WatchSession watch, Answers answers, long events) {
         if (!PERMITS.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
-                            "%d event streams are open at this node already; close one, or poll the overview"
+                            "%d event streams are already open on this node; close one, or poll the overview"
                                     .formatted(STREAMS_MAX))
                     .retryAfter(INTERVAL);
         }
@@ -69,9 +72,9 @@ final class EventStream implements BodySource {
                     if (failure == null) {
                         return event("overview", OverviewJson.Overview.of(sample, null));
                     }
-                    // The caller's credentials have ended, or the node stops.
+                    // The caller's credentials are no longer valid, or the node is shutting down.
                     eventsLeft = 0;
-                    return event("problem", Problem.of(Failures.refusal(failure, "the figures cannot be read")));
+                    return event("problem", Problem.of(Failures.refusal(failure, "the statistics cannot be read")));
                 });
     }
 

@@ -16,18 +16,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Sends all pages of a listing, a message to a line, with one page in memory and as fast as the client reads. */
+/** Streams all pages of a listing, one message per line, as fast as the client reads. Holds one page in memory. */
 final class Export implements BodySource {
 
     static final String MEDIA_TYPE = "application/x-ndjson";
 
-    /** The largest that a listing has. */
+    /** The largest page size that a listing allows. */
     static final int PAGE_SIZE = 1000;
 
-    /** Each reads from the disk as fast as it can, on the threads that also deliver messages. */
+    /** Limited because each export reads from disk at full speed, on the threads that also deliver messages. */
     private static final int EXPORTS_MAX = 4;
 
-    /** How long a page may take, and how long a quota or an election is waited for. */
+    /** The timeout for reading a page, and the longest wait for a quota or a leader election. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Semaphore PERMITS = new Semaphore(EXPORTS_MAX);
@@ -37,7 +37,7 @@ final class Export implements BodySource {
     private final MessageBody lines;
     private String nextToken;
 
-    /** @param pages by their token; each completes on the executor */
+    /** @param pages loads the page for a token; its futures complete on the executor */
     Export(Listing first, Function<String, CompletableFuture<Listing>> pages, Encoding encoding, Executor executor) {
         this.pages = pages;
         this.executor = executor;
@@ -51,7 +51,7 @@ final class Export implements BodySource {
         if (!PERMITS.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
-                            "%d exports run at this node already; ask again later, or list by pages"
+                            "%d exports are already running on this node; retry later, or list the messages page by page"
                                     .formatted(EXPORTS_MAX))
                     .retryAfter(Duration.ofSeconds(1));
         }

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Messages on their way out, by offset. */
+/** Reads messages by offset. */
 @Path("topics/{topic}/partitions/{partition}/messages")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -91,7 +91,7 @@ public class FetchResource {
         if (found != offset) {
             throw BrokerException.of(
                     Reason.MESSAGE_NOT_FOUND,
-                    "the message of offset %d has expired or cannot be read; go on at offset %d"
+                    "the message at offset %d has expired or cannot be read; continue at offset %d"
                             .formatted(offset, found),
                     Map.of("next", Long.toString(found)));
         }

@@ -10,13 +10,13 @@ import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The body of the leader's response, read only as fast as this node's client takes it.
+ * The body of the leader's response, read only as fast as this node's client consumes it.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
-    /** What the connection to the leader buffers, and the open request at this node. */
+    /** The memory for the buffers of the connection to the leader, and for the open request on this node. */
     static final int HELD_BYTES = 128 << 10;
 
     /** Longer than an export waits for a page. */
@@ -26,7 +26,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
     private final CompletableFuture<BodySource> subscribed = new CompletableFuture<>();
     private volatile Subscription subscription;
 
-    /** Guarded by {@code this}. The piece that is asked for; after the body's end, that end. */
+    /** The requested piece, or the final result once the body has ended. Guarded by {@code this}. */
     private CompletableFuture<ByteBuffer> piece = new CompletableFuture<>();
 
     ForwardedBody(long length) {
@@ -51,7 +51,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
     @Override
     public void close() {
-        // After the end, cancelling would close a connection that can be used again.
+        // Cancelling after the end of the body would close a reusable connection.
         if (!piece().isDone() || piece().isCompletedExceptionally()) {
             subscription.cancel();
         }

@@ -5,6 +5,7 @@ import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.PassedOn;
 import io.mq.core.session.Session;
 import io.mq.web.request.FreeParameters;
+import io.mq.web.request.OriginAttribute;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -30,7 +31,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** What another node answers. Nobody names it: {@link ForwardingFilter} leads here. */
+/**
+ * Proxies a request to another node. Clients cannot call this resource; {@link ForwardingFilter} routes requests here.
+ */
 @Path(ForwardedResource.PATH)
 @RequestScoped
 @Consumes(MediaType.WILDCARD)
@@ -87,7 +90,7 @@ public class ForwardedResource {
         Leadership leadership = (Leadership) request.getProperty(ForwardingFilter.LEADERSHIP);
         URI base = request.getUriInfo().getBaseUri();
         byte[] body = request.getEntityStream().readAllBytes();
-        RequestOrigin origin = (RequestOrigin) request.getProperty(HttpDoor.ORIGIN);
+        RequestOrigin origin = (RequestOrigin) request.getProperty(OriginAttribute.NAME);
         return answers.after(leader.send(
                         new LeaderRequests.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership))
@@ -99,7 +102,7 @@ public class ForwardedResource {
                 });
     }
 
-    /** With the caller in place of the credentials, where there are any. */
+    /** Returns the headers to forward. For an authenticated request, the caller's identity replaces the credentials. */
     private Map<String, List<String>> headers(ContainerRequestContext request) {
         Optional<String> caller = session.passedOn();
         if (caller.isEmpty()) {
@@ -123,7 +126,7 @@ public class ForwardedResource {
         return response;
     }
 
-    /** What the leader has made is reached through this node as well, and through the leader perhaps not. */
+    /** Rewrites a Location header to point to this node, because the client may be unable to reach the leader. */
     static String here(String location, URI base) {
         return base.resolve(URI.create(location).getRawPath()).toString();
     }

@@ -14,32 +14,32 @@ import java.net.URI;
 import java.util.List;
 import java.util.Set;
 
-/** Where another node is to answer, hands requests to {@link ForwardedResource} instead of the resources that they name. */
+/** Reroutes requests that another node must serve to {@link ForwardedResource}. */
 @Provider
 @PreMatching
 @Priority(ForwardingFilter.BEFORE_READING)
 public class ForwardingFilter implements ContainerRequestFilter {
 
-    /** The node that leads is to read what the client has written. */
+    /** Runs before the filters that normalize a request, so that the leader receives what the client sent. */
     static final int BEFORE_READING = Priorities.HEADER_DECORATOR - 1;
 
-    /** The request's path and query, as they came. */
+    /** The request property with the original path and query. */
     static final String TARGET = "io.mq.web.target";
 
-    /** The {@link Leadership} of the shard whose leader is to answer. */
+    /** The request property with the {@link Leadership} of the shard whose leader must serve the request. */
     static final String LEADERSHIP = "io.mq.web.leadership";
 
-    /** Below it, the next part of the path is the name of a group. */
+    /** The path segment that precedes a group name. */
     private static final String GROUPS = "groups";
 
-    /** Below a topic: publishing, reading, searching, queues and what is scheduled. */
+    /** The path segments below a topic for publishing, reading, searching, queues and scheduled messages. */
     private static final Set<String> MESSAGES = Set.of("messages", "partitions", "tail", GROUPS, "scheduled");
 
-    /** What each node answers by itself: about the node, the overview, the cluster and access. */
+    /** The first path segments of requests that every node serves locally. */
     private static final Set<String> OWN_PATHS = Set.of(
             "node", "health", "endpoints", "overview", "history", "events", ClusterResource.PATH, AccessResource.PATH);
 
-    /** Those of {@link ForwardedResource}; each node refuses others by itself. */
+    /** The methods that {@link ForwardedResource} supports. Other methods are rejected locally. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE");
 
     @Inject
@@ -62,7 +62,7 @@ public class ForwardingFilter implements ContainerRequestFilter {
         boolean isOfMessages = path.size() > 2
                 && path.get(0).getPath().equals("topics")
                 && MESSAGES.contains(path.get(2).getPath());
-        // Only its home knows a group's members, of which an explanation tells.
+        // An explanation mentions the group's members, which only the group coordinator knows.
         if (isOfMessages && path.size() > 4 && path.get(4).getPath().equals(QueueResource.EXPLAIN)) {
             return broker.home(path.get(3).getPath());
         }
@@ -73,7 +73,7 @@ public class ForwardingFilter implements ContainerRequestFilter {
         return isOfGroup ? broker.home(path.get(1).getPath()) : broker.leadership();
     }
 
-    /** @param path of the request, below that of the API */
+    /** @param path the request path, relative to the API's base path */
     static boolean isForLeader(String path) {
         String bare = path.startsWith("/") ? path.substring(1) : path;
         int end = bare.indexOf('/');

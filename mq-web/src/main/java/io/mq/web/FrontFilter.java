@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.error.BrokerException;
 import io.mq.web.console.BrowserRules;
+import io.mq.web.request.BasePaths;
 import io.mq.web.request.Field;
 import io.mq.web.request.Target;
 import io.mq.web.transport.Exchange;
@@ -14,36 +15,32 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.MappingMatch;
-import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Stands before all resources and pages, and refuses what would not reach them as it was sent: those behind it answer 200
- * without having done anything, or read other characters than there are.
+ * Runs before all resources and pages. Authenticates the caller, and rejects requests that the container would
+ * mishandle, by returning 200 without doing anything or by decoding the wrong characters.
  */
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class FrontFilter extends HttpFilter {
 
-    /** The methods of all pages. */
+    /** The methods that pages support. */
     private static final List<String> READING = List.of("GET", "HEAD");
 
     @Inject
     private HttpDoor door;
 
-    /** These know their methods themselves. */
-    private static final Set<String> RESOURCES = Stream.of(ApiApplication.class, MetricsApplication.class)
-            .map(application -> application.getAnnotation(ApplicationPath.class).value())
-            .collect(Collectors.toUnmodifiableSet());
+    /** The servlet paths under which JAX-RS checks the method itself. */
+    private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
 
-    /** For the container, which fills in the rest. */
+    /** Used by the container, which injects the fields. */
     public FrontFilter() {}
 
+    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
     FrontFilter(HttpDoor door) {
         this.door = door;
     }
@@ -67,7 +64,7 @@ public class FrontFilter extends HttpFilter {
         }
         String method = request.getMethod();
         if (method.equals("CONNECT")) {
-            // Whoever read its body would wait for ever.
+            // Reading the body of a CONNECT request would block forever.
             answer(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
         } else if (READING.contains(method) || RESOURCES.contains(request.getServletPath())) {
             pass(readable, response, chain);
@@ -81,7 +78,7 @@ public class FrontFilter extends HttpFilter {
         }
     }
 
-    /** @throws BrokerException if the request was refused while it arrived */
+    /** @throws BrokerException if the request was rejected while it was being received */
     private static Exchange exchangeOf(HttpServletRequest request) {
         Exchange exchange = Exchange.of(request);
         exchange.refusal().ifPresent(refusal -> {
@@ -106,11 +103,11 @@ public class FrontFilter extends HttpFilter {
         Problem.ofHttp(status, request.getMethod(), request.getRequestURI()).write(response);
     }
 
-    /** What no servlet is made for is a file, or nothing. */
+    /** Returns whether the path maps to a servlet or to an existing static file. */
     private static boolean isPage(HttpServletRequest request) throws IOException {
         return request.getHttpServletMapping().getMappingMatch() != MappingMatch.DEFAULT
-                || request.getServletPath().startsWith("/")
-                        && request.getServletContext().getResource(request.getServletPath()) != null;
+                || (request.getServletPath().startsWith("/")
+                        && request.getServletContext().getResource(request.getServletPath()) != null);
     }
 
     private static final class Readable extends HttpServletRequestWrapper {
@@ -118,19 +115,19 @@ public class FrontFilter extends HttpFilter {
         private final String path;
         private final String query;
 
-        /** @throws BrokerException where nobody can tell what path, query or type of the body are */
+        /** @throws BrokerException if the path, query or Content-Type is malformed or ambiguous */
         Readable(HttpServletRequest request) {
             super(request);
             path = Target.encoded("path", request.getRequestURI());
             query = request.getQueryString() == null ? null : Target.encoded("query", request.getQueryString());
             if (path.contains(";")) {
                 throw Field.invalid(
-                        "path", "has a ';' and what follows it is not known here; write %3B for the sign itself");
+                        "path", "has a ';', but matrix parameters are not supported; write %3B for a literal semicolon");
             }
             List<String> contentTypes = Collections.list(request.getHeaders("Content-Type"));
             contentTypes.forEach(Readable::requireMediaType);
             if (contentTypes.size() > 1) {
-                throw Field.invalid("Content-Type", "is there more than once");
+                throw Field.invalid("Content-Type", "is specified more than once");
             }
         }
 
@@ -140,7 +137,7 @@ public class FrontFilter extends HttpFilter {
                     return;
                 }
             } catch (IllegalArgumentException e) {
-                // Refused like one that leaves open what the body is.
+                // A malformed type is rejected below, like a wildcard.
             }
             throw Field.invalid(
                     "Content-Type", "must be a media type such as application/json, found " + Field.shown(contentType));

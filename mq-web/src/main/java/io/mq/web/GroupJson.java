@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** What is said about consumer groups, in JSON. */
+/** The JSON representations of consumer groups. */
 final class GroupJson {
 
     private GroupJson() {}
@@ -40,7 +40,7 @@ final class GroupJson {
         return value.isPresent() ? value.getAsLong() : null;
     }
 
-    /** @param nextPageToken missing on the last page */
+    /** @param nextPageToken absent on the last page */
     public record GroupList(List<String> groups, List<GroupSummary> summaries, int total, String nextPageToken) {
         static GroupList of(Page<GroupSample> page, int total) {
             return new GroupList(
@@ -51,7 +51,7 @@ final class GroupJson {
         }
     }
 
-    /** @param lagSeconds the age of the oldest message that it has not committed or settled */
+    /** @param lagSeconds the age of the oldest message that the group has not committed or settled */
     public record GroupSummary(
             String name,
             String ackMode,
@@ -100,10 +100,10 @@ final class GroupJson {
     /**
      * A group's progress in one partition.
      *
-     * @param committedOffset the next offset that the group will read; missing where nothing is committed
-     * @param lag kept messages that are not committed
-     * @param consumerId the member that reads it now
-     * @param position the next offset that this member will be sent
+     * @param committedOffset the next offset that the group will read; absent if nothing is committed
+     * @param lag the number of retained messages that are not committed
+     * @param consumerId the member that the partition is assigned to
+     * @param position the next offset that will be sent to this member
      */
     public record PartitionProgress(
             String topic,
@@ -145,7 +145,7 @@ final class GroupJson {
         }
     }
 
-    /** @param problems what keeps the group from going on, and what helps; empty as a rule */
+    /** @param problems the conditions that block the group, with their remedies; normally empty */
     public record GroupDetails(
             String group,
             List<GroupMember> members,
@@ -161,7 +161,7 @@ final class GroupJson {
             String trend,
             Double consumedPerSecond) {
 
-        /** @param sampled empty where the group has just been deleted */
+        /** @param sampled empty if the group has just been deleted */
         static GroupDetails of(GroupDescription group, Optional<GroupSample> sampled) {
             Optional<GroupSummary> summary = sampled.map(GroupSummary::of);
             return new GroupDetails(
@@ -185,9 +185,10 @@ final class GroupJson {
     }
 
     /**
-     * A group's settings, or a change of them in which what is missing stays. A log group has only the first two.
+     * A group's settings, or an update in which omitted members stay unchanged. A log group has only {@code ackMode}
+     * and {@code filter}.
      *
-     * @param topics only in a change: topics that the group reads from now on
+     * @param topics only in an update: topics to add to the group
      */
     public record GroupConfig(
             String ackMode,
@@ -257,11 +258,11 @@ final class GroupJson {
     }
 
     /**
-     * How far a group has come.
+     * A request to commit an offset.
      *
      * @param offset the next offset that the group will read
-     * @param partition 0 where it is missing
-     * @param metadata a note that comes back with the offset
+     * @param partition defaults to 0
+     * @param metadata a note that is stored and returned with the offset
      */
     public record CommitOffset(
             @Required String topic,
@@ -274,7 +275,7 @@ final class GroupJson {
         EARLIEST,
         LATEST;
 
-        /** As requests name it. */
+        /** Returns the spelling that requests use. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -282,13 +283,13 @@ final class GroupJson {
     }
 
     /**
-     * Where a group is to go on; one of {@code to}, {@code offset} and {@code time}.
+     * A seek request. Exactly one of {@code to}, {@code offset} and {@code time} is required.
      *
-     * @param allTopics in the place of {@code topic}: all that the group reads
-     * @param partition all where it is missing
-     * @param offset one that is kept, or the next one to come
-     * @param time ISO 8601: the first message that was taken then or later
-     * @param dryRun only tell what would be done
+     * @param allTopics an alternative to {@code topic}: seek in all of the group's topics
+     * @param partition defaults to all partitions
+     * @param offset a retained offset, or the end offset
+     * @param time ISO 8601; selects the first message appended at or after this time
+     * @param dryRun report the result without changing anything
      */
     public record SeekGroup(
             String topic, Boolean allTopics, Integer partition, LogEnd to, Long offset, Instant time, Boolean dryRun) {
@@ -307,14 +308,14 @@ final class GroupJson {
 
         StartPosition positionInAllTopics() {
             if (topic != null || partition != null || offset != null) {
-                throw Field.invalid("allTopics", "goes with to or time; leave out topic, partition and offset");
+                throw Field.invalid("allTopics", "requires to or time; omit topic, partition and offset");
             }
             return position();
         }
 
         private StartPosition position() {
             if (Stream.of(to, offset, time).filter(Objects::nonNull).count() != 1) {
-                throw Field.invalid("to", "or offset or time must be there, and only one of them");
+                throw Field.invalid("to", "or offset or time is required, but only one of them");
             }
             if (offset != null) {
                 return new StartPosition.AtOffset(offset);
@@ -327,9 +328,9 @@ final class GroupJson {
     }
 
     /**
-     * What a seek did, or would do, in one partition.
+     * The result of a seek or dry run in one partition.
      *
-     * @param offsetBefore missing where nothing was committed
+     * @param offsetBefore absent if nothing was committed
      */
     public record SoughtPartition(String topic, int partition, Long offsetBefore, long offset, long endOffset) {
         static SoughtPartition of(TopicDescription topic, Sought sought) {

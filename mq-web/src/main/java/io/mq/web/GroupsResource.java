@@ -38,7 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToDoubleFunction;
 
-/** Consumer groups: who is in them and how far they have come. */
+/** Describes and manages consumer groups and their offsets. */
 @Path("groups")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)

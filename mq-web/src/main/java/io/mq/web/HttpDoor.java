@@ -8,6 +8,8 @@ import io.mq.core.session.PassedOn;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.web.console.ConsolePage;
+import io.mq.web.request.BasePaths;
+import io.mq.web.request.OriginAttribute;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -29,20 +31,18 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 
-/** Signs in whoever sends a request, but for the console's files, and keeps other sites' pages out. */
+/** Authenticates all requests except those for the console's files, and rejects cross-site requests. */
 @ApplicationScoped
 public class HttpDoor {
 
-    /** Of the servlet request, as is {@link #ORIGIN}. */
+    /** The name of the request attribute that holds the {@link Answers}. */
     static final String ANSWERS = Answers.class.getName();
-
-    static final String ORIGIN = RequestOrigin.class.getName();
 
     private static final String SESSION = Session.class.getName();
 
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
-    /** Requests that may hold a thread while a password is checked: fewer than there are threads. */
+    /** The number of requests that may block on a password check. It must be below the number of worker threads. */
     private static final int WAITING_MAX = 8;
 
     private static final long PATIENCE_SECONDS = 10;
@@ -54,17 +54,18 @@ public class HttpDoor {
     @Inject
     private Sessions sessions;
 
-    /** For the container, which fills in the rest. */
+    /** Used by the container, which injects the fields. */
     public HttpDoor() {}
 
+    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
     HttpDoor(Sessions sessions) {
         this.sessions = sessions;
     }
 
-    /** @throws BrokerException where the request is to go no further */
+    /** @throws BrokerException if the request is rejected */
     void open(HttpServletRequest request) {
         request.setAttribute(
-                ORIGIN,
+                OriginAttribute.NAME,
                 RequestOrigin.of(
                         sessions.proxies(),
                         request.getRemoteAddr(),
@@ -83,7 +84,7 @@ public class HttpDoor {
         request.setAttribute(SESSION, session);
     }
 
-    /** The session of the request on this thread. */
+    /** Produces the session of the current request. */
     @Produces
     public Session session(HttpServletRequest request) {
         return of(request);
@@ -94,11 +95,7 @@ public class HttpDoor {
         return (Answers) request.getAttribute(ANSWERS);
     }
 
-    static RequestOrigin originOf(HttpServletRequest request) {
-        return (RequestOrigin) request.getAttribute(ORIGIN);
-    }
-
-    /** Signs the caller in without holding a thread, before the request reaches the container. */
+    /** Authenticates the caller without blocking a thread, before the request reaches the container. */
     CompletableFuture<Void> checkEarly(HttpRequestPacket request, Executor executor) {
         if (request.getAttribute(SESSION) != null) {
             return CompletableFuture.completedFuture(null);
@@ -121,19 +118,23 @@ public class HttpDoor {
         return (Session) request.getAttribute(SESSION);
     }
 
-    /** A browser sends what any site has it send, with the user's own credentials and from the user's own machine. */
+    /**
+     * Prevents cross-site request forgery: any site can make a browser send a request with the user's credentials and
+     * from the user's machine.
+     */
     private static void requireOwnPage(HttpServletRequest request) {
-        // The node before has looked at it, under its own name. No other site can have a browser send this header.
+        // The forwarding node has checked the origin against its own host name. Another site cannot make a browser send
+        // this header.
         boolean isPassedOn = request.getHeader(LeaderRequests.FORWARDED_BY) != null;
         if (isPassedOn || !isFromOtherSite(request)) {
             return;
         }
         throw BrokerException.of(
                 Reason.PERMISSION_DENIED,
-                "this request comes from a page of another site, and a browser has sent it; send it from a program, or a page of this node");
+                "a browser sent this request from a page of another site; send it from a program, or from a page of this node");
     }
 
-    /** Browsers tell the site only over TLS and on loopback, and the origin with everything that writes. */
+    /** Browsers send Sec-Fetch-Site only over TLS and on loopback, but send Origin with every modifying request. */
     private static boolean isFromOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if ("same-origin".equals(site)) {
@@ -154,26 +155,29 @@ public class HttpDoor {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        // A proxy may ask this node by another name, and says then which one it was asked by.
+        // A proxy may rewrite Host, and then reports the original host in a forwarding header.
         return authority != null
                 && Stream.of(
                                 request.getHeader("Host"),
                                 request.getHeader("X-Forwarded-Host"),
-                                originOf(request).host().orElse(null))
+                                OriginAttribute.get(request).host().orElse(null))
                         .anyMatch(authority::equalsIgnoreCase);
     }
 
-    /** By what the container has found to serve the request: a path may be written in many ways. */
+    /** Uses the container's servlet mapping, because the same path can be spelled in many ways. */
     private static boolean isProbe(HttpServletRequest request) {
         return isServersHealth(request)
-                || request.getServletPath().equals(ApiApplication.PATH) && "/health".equals(request.getPathInfo());
+                || (request.getServletPath().equals(BasePaths.API) && "/health".equals(request.getPathInfo()));
     }
 
     private static boolean isServersHealth(HttpServletRequest request) {
         return request.getServletPath().equals("/health");
     }
 
-    /** The application server's health has everything that this node has to say of itself; strangers are told up or down. */
+    /**
+     * The application server's health report has details about the node. Callers who may not describe the cluster get
+     * only UP or DOWN.
+     */
     static boolean isToldOnlyStatus(HttpServletRequest request) {
         return isServersHealth(request) && !of(request).seesCluster();
     }
@@ -182,7 +186,7 @@ public class HttpDoor {
         CompletableFuture<Session> session = sessions.signIn(credentials(request));
         boolean isWaiting = !session.isDone();
         if (isWaiting && !room.tryAcquire()) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "too many passwords are being checked; ask again")
+            throw BrokerException.of(Reason.BROKER_BUSY, "too many passwords are being checked; retry")
                     .retryAfter(BUSY_RETRY);
         }
         try {
@@ -190,11 +194,11 @@ public class HttpDoor {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof BrokerException refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "it takes too long to check the password; ask again")
+            throw BrokerException.of(Reason.BROKER_BUSY, "the password check timed out; retry")
                     .retryAfter(BUSY_RETRY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw BrokerException.shuttingDown("ask another, or this one after its restart");
+            throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
         } finally {
             if (isWaiting) {
                 room.release();
@@ -204,7 +208,7 @@ public class HttpDoor {
 
     private static Credentials credentials(HttpServletRequest request) {
         X509Certificate[] chain = (X509Certificate[]) request.getAttribute(CERTIFICATES);
-        return credentials(request::getHeader, chain == null ? List.of() : List.of(chain), originOf(request));
+        return credentials(request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
     }
 
     private static Credentials credentials(

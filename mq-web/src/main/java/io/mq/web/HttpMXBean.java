@@ -1,8 +1,8 @@
 package io.mq.web;
 
-/** What the launcher tells about HTTP. It shares no classes with the application but the JDK's, and so reaches it by JMX. */
+/** Lets the launcher notify the application of a shutdown. The two share only the JDK's classes, so they use JMX. */
 public interface HttpMXBean {
 
-    /** The application is about to stop: it refuses what comes from now on, and goes on with what came before. */
+    /** Called before the application stops. New requests are then rejected, and requests in progress continue. */
     void closing();
 }

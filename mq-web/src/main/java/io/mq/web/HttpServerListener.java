@@ -22,16 +22,16 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.nio.transport.TCPNIOTransport;
 
 /**
- * Has the application server's HTTP listener hand on all requests as they are meant, for as long as the application is there,
- * and refuse what comes when the application stops.
+ * Installs mq's filters and probes in Payara's HTTP listener for the lifetime of the application, and rejects new
+ * requests during shutdown.
  */
 @WebListener
 public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
-    /** As the launcher calls this. */
+    /** Must match the name that the launcher uses. */
     private static final String NAME = "io.mq:type=Http";
 
-    /** Of Payara, which publishes none of these classes to compile against. */
+    /** Payara does not publish these classes to compile against, so they are used through reflection. */
     private static final String SERVICES = "org.glassfish.internal.api.Globals";
 
     private static final String CONFIG = "org.glassfish.grizzly.config.dom.NetworkConfig";
@@ -88,7 +88,9 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
         filters().forEach(filter -> filter.setHttpHandler(answer));
     }
 
-    /** For as long as the server runs: what comes when the application has gone is encrypted, too. */
+    /**
+     * Enables TLS until the server exits, so that connections are still encrypted after the application has stopped.
+     */
     private static void secure(ServerTls server) {
         TlsFilter.putInto((TCPNIOTransport) askListener("getTransport"), server);
     }
@@ -104,7 +106,7 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
             Object proxy = call(service(HTTP), "lookupNetworkProxy", listener);
             return call(call(proxy, "getUnderlyingListener"), method, arguments);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Payara that mq is made for", e);
+            throw new IllegalStateException("mq does not support this version of Payara", e);
         }
     }
 

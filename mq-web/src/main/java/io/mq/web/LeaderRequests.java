@@ -34,16 +34,16 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Sends requests on to nodes that lead a shard. What it answers comes back as it is, its body as it is read.
+ * Forwards requests to shard leaders. Returns the leader's response unchanged and streams its body.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LeaderRequests {
 
-    /** Says that a request comes from another node, and from which. */
+    /** Marks a forwarded request. The value is the id of the forwarding node. */
     static final String FORWARDED_BY = "Mq-Forwarded-By";
 
-    /** Each may hold a body of the largest message. */
+    /** Limited because each request may hold a body of the maximum message size. */
     private static final int REQUESTS_MAX = 256;
 
     /** Longer than any request waits for a message and then for memory. */
@@ -51,7 +51,7 @@ final class LeaderRequests {
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
-    /** Those that belong to one connection, and those that the client here makes anew. Source: RFC 9110, 7.6.1. */
+    /** Hop-by-hop headers, and headers that the HTTP client sets itself. Source: RFC 9110, 7.6.1. */
     private static final Set<String> OF_ONE_CONNECTION = Set.of(
             "connection",
             "keep-alive",
@@ -66,7 +66,10 @@ final class LeaderRequests {
             "content-length",
             "expect");
 
-    /** This node has evaluated them. A leader that trusts this node's address would believe forged ones. */
+    /**
+     * This node has already evaluated these headers. A leader that trusts this node's address would accept forged
+     * values.
+     */
     private static final Pattern OF_PROXIES = Pattern.compile("(?i)forwarded|x-forwarded-.*");
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -78,10 +81,10 @@ final class LeaderRequests {
     private final HttpClient client;
     private final Semaphore room = new Semaphore(REQUESTS_MAX);
 
-    /** On their way, and to whom. */
+    /** The requests in flight, with their destinations. */
     private final Map<CompletableFuture<?>, Way> open = new ConcurrentHashMap<>();
 
-    /** @param leader of {@code leadership} when the request began */
+    /** @param leader the leader at the time when the request started */
     private record Way(Leadership leadership, NodeAddresses leader) {
 
         boolean isOver() {
@@ -90,18 +93,19 @@ final class LeaderRequests {
     }
 
     /**
-     * A request as it came.
+     * A request as it was received.
      *
-     * @param target path and query, as they were encoded
+     * @param target the path and query, in their original encoding
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {}
 
-    /** What the leader answered, without what belongs to the connection to it. */
+    /** The leader's response, without hop-by-hop headers. */
     record Answer(NodeAddresses leader, int status, Map<String, List<String>> headers, BodySource body) {}
 
     /**
-     * @param leaderships of all shards
-     * @param dialing empty where the nodes have no certificates
+     * @param leaderships one for each shard
+     * @param dialing empty if the nodes have no certificates
      * @param connectTimeout includes the TLS handshake
      */
     LeaderRequests(
@@ -130,32 +134,34 @@ final class LeaderRequests {
     }
 
     /**
-     * Fails with a {@link BrokerException} where there is no answer; its reason says whether anything was stored.
+     * Forwards a request. Without a response, the future fails with a {@link BrokerException} whose reason indicates
+     * whether the request may have taken effect.
      *
-     * @param leadership of the shard whose leader is to answer
+     * @param leadership identifies the shard whose leader must serve the request
      */
     CompletableFuture<Answer> send(Request request, Leadership leadership) {
         Optional<String> from = first(request.headers(), FORWARDED_BY);
         if (from.isPresent()) {
             return CompletableFuture.failedFuture(BrokerException.notLeading(
-                    "this node does not lead, or not yet, and node '%s' took it for the leader; ask again"
+                    "node '%s' forwarded the request to this node, which is not the leader, or not yet; retry"
                             .formatted(from.get())));
         }
         Optional<NodeAddresses> leader = leadership.otherLeader();
         if (leader.isEmpty()) {
             return CompletableFuture.failedFuture(
                     BrokerException.notLeading(
-                            "no node leads at the moment: fewer than a majority of the cluster are there, or they are voting; ask again"));
+                            "there is no leader at the moment: no majority of the cluster is reachable, or an election is in progress; retry"));
         }
         if (!room.tryAcquire()) {
             return CompletableFuture.failedFuture(BrokerException.of(
                             Reason.BROKER_BUSY,
-                            "%d requests wait for the leader already; ask again later".formatted(REQUESTS_MAX))
+                            "%d requests are already waiting for the leader; retry later".formatted(REQUESTS_MAX))
                     .retryAfter(BUSY_RETRY));
         }
         return send(request, new Way(leadership, leader.get()));
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are keys by identity.
     private CompletableFuture<Answer> send(Request request, Way way) {
         NodeAddresses leader = way.leader;
         CompletableFuture<HttpResponse<BodySource>> sent;
@@ -168,7 +174,7 @@ final class LeaderRequests {
             throw e;
         }
         open.put(sent, way);
-        // It may have changed before this was there to be given up.
+        // The leader may have changed before this request was registered.
         giveUpThoseToOthers();
         // The JDK completes this future in the common pool, and a change of leader cancels it on a cluster thread.
         return sent.handleAsync(
@@ -193,8 +199,8 @@ final class LeaderRequests {
     }
 
     /**
-     * Looks the node's name up by itself: of a host with a name, the client here would ask for the certificate of that name,
-     * and not for the node's own. That may take long, so it is left to a thread that may wait.
+     * Connects by IP address. Given a host name, the HTTP client would request that name's certificate (SNI) instead of
+     * the node certificate. The DNS lookup may block, so it runs on the executor.
      */
     private CompletableFuture<HttpResponse<BodySource>> sendEncrypted(Request request, NodeAddresses leader) {
         CompletableFuture<HttpResponse<BodySource>> answer = new CompletableFuture<>();
@@ -202,7 +208,7 @@ final class LeaderRequests {
             try {
                 CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
                         onward("https://" + SocketAddresses.resolved(leader.http()), request), LeaderRequests::body);
-                var whenAnswered = sent.whenCompleteAsync(
+                var unusedCompletion = sent.whenCompleteAsync(
                         (response, failure) -> {
                             if (failure != null) {
                                 answer.completeExceptionally(failure);
@@ -211,7 +217,7 @@ final class LeaderRequests {
                             }
                         },
                         executor);
-                var whenGivenUp = answer.whenComplete((response, failure) -> {
+                var unusedCancellation = answer.whenComplete((response, failure) -> {
                     if (answer.isCancelled()) {
                         sent.cancel(true);
                     }
@@ -275,11 +281,11 @@ final class LeaderRequests {
                 || SAFE_METHODS.contains(request.method());
         return hasChangedNothing
                 ? BrokerException.notLeading(
-                        "the leader, node '%s' at %s, cannot be reached from this node, or leads no longer; ask again, or another node: %s"
+                        "the leader, node '%s' at %s, cannot be reached from this node, or is no longer the leader; retry here or on another node: %s"
                                 .formatted(leader.nodeId(), leader.http(), cause))
                 : BrokerException.of(
                         Reason.OUTCOME_UNKNOWN,
-                        "node '%s' at %s has not answered, and what has become of the request there is not known: %s"
+                        "node '%s' at %s did not respond, so the outcome of the request is not known: %s"
                                 .formatted(leader.nodeId(), leader.http(), cause));
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The requests that this node sends on, and the threads that take their answers. */
+/** Owns this node's {@link LeaderRequests} and the threads that handle its responses. */
 @ApplicationScoped
 public class LeaderRequestsBean {
 
@@ -27,7 +27,7 @@ public class LeaderRequestsBean {
 
     @PostConstruct
     void start() {
-        // A thread may wait for DNS. LeaderRequests bounds the requests, and with them the threads.
+        // A thread may block on DNS. The limit on forwarded requests also bounds the number of threads.
         executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "mq-web-leader");
             thread.setDaemon(true);
@@ -42,8 +42,8 @@ public class LeaderRequestsBean {
                 executor);
     }
 
-    /** Short, so that a client soon learns that it has to ask another node. */
-    Duration connectTimeout() {
+    /** The timeout is short, so that a client can soon retry on another node. */
+    protected Duration connectTimeout() {
         return Duration.ofSeconds(2);
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** How the lists of topics and groups are searched, sorted and paged. */
+/** The query parameters that filter, sort and paginate the lists of topics and groups. */
 public class ListParameters {
     private static final String BY_NAME = "name";
 
@@ -51,7 +51,7 @@ public class ListParameters {
                 && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
     }
 
-    /** @param figures by which the rows can be sorted, under the names of their members */
+    /** @param figures the numeric sort keys, by the name of their JSON member */
     <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> figures) {
         Optional<ToDoubleFunction<T>> figure = Optional.ofNullable(figures.get(sort));
         if (figure.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {

@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A response that contains messages. Keys and payloads stay bytes until the client is ready for them, because as JSON they
- * are up to six times as large. JSON-B writes a placeholder for each, which is replaced piece by piece.
+ * A response body that contains messages. Keys and payloads are encoded only when the client is ready for them, because
+ * their JSON is up to six times as large. JSON-B writes a placeholder for each, which is replaced piece by piece.
  *
  * <p>Used by one thread at a time.
  */
@@ -28,7 +28,7 @@ final class MessageBody implements BodySource {
     /** A multiple of three, so that base64 has no padding between two pieces. */
     private static final int PIECE_BYTES = 48 << 10;
 
-    /** Keys and payloads are encoded at once until they add up to this, which covers most responses. */
+    /** Keys and payloads are encoded immediately up to this total size, which covers most responses. */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /** Never sent, so no message can contain it. */
@@ -36,13 +36,13 @@ final class MessageBody implements BodySource {
 
     private static final Jsonb JSON = JsonbBuilder.create();
 
-    /** @param encoding null for bytes that are sent as they are */
+    /** @param encoding null for bytes that are sent unchanged */
     private record Part(ByteBuffer bytes, Encoding encoding) {}
 
     private final Encoding encoding;
     private final Deque<Part> parts = new ArrayDeque<>();
 
-    /** What the placeholders of the next {@link #appendJson} stand for. */
+    /** The values for the placeholders in the next {@link #appendJson} call. */
     private final List<ByteBuffer> deferred = new ArrayList<>();
 
     private int inlineBytes;
@@ -51,7 +51,7 @@ final class MessageBody implements BodySource {
         this.encoding = encoding;
     }
 
-    /** The value of a key or payload in the next entity that is appended. */
+    /** Returns the encoded key or payload, or a placeholder, for use in the next entity that is appended. */
     String encode(ByteBuffer bytes) {
         if (bytes.remaining() <= INLINE_BYTES_MAX - inlineBytes) {
             inlineBytes += bytes.remaining();
@@ -88,7 +88,7 @@ final class MessageBody implements BodySource {
         return Slices.detach(bytes, bytes.remaining() / 16);
     }
 
-    /** The memory that it keeps until it is sent. */
+    /** Returns the memory that this body holds until it is sent. */
     long heldBytes() {
         return parts.stream().mapToLong(part -> part.bytes().remaining()).sum();
     }
@@ -133,7 +133,7 @@ final class MessageBody implements BodySource {
         return CompletableFuture.completedFuture(ByteBuffer.wrap(piece.toByteArray()));
     }
 
-    /** The decoder stops between two characters when the text is full. */
+    /** Writes one piece. The decoder stops at a character boundary when its output buffer is full. */
     private static void writeEscaped(ByteBuffer bytes, ByteArrayOutputStream piece) {
         CharBuffer text = CharBuffer.allocate(Math.min(PIECE_BYTES / 6, bytes.remaining()));
         UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).decode(bytes, text, true);

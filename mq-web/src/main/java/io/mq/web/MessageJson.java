@@ -17,25 +17,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Messages on their way in and out, in JSON. */
+/** The JSON representations of published and fetched messages. */
 final class MessageJson {
 
-    /** The objects of a message in a response, and its members other than the content. */
+    /** The estimated memory of a message in a response, excluding its content. */
     static final int MESSAGE_OVERHEAD_BYTES = 1024;
 
     private MessageJson() {}
 
     /**
-     * A message to be published.
+     * A message to publish.
      *
-     * @param encoding of key and payload; base64 where it is missing
+     * @param encoding applies to key and payload; defaults to base64
      * @param key messages with equal keys go to the same partition
-     * @param payload may be missing where there is a key or a header, and is empty then
-     * @param partition where it is missing, the key decides, or each partition takes its turn
-     * @param durability the least that the answer may promise
-     * @param deadLetter publish to the topic's dead letters instead
-     * @param delay after which it joins the topic; or else {@code deliverAt}
-     * @param ttl for how long it is delivered from then on
+     * @param payload defaults to empty if there is a key or a header; otherwise required
+     * @param partition by default chosen by key, or round-robin without a key
+     * @param durability the minimum durability that the response must confirm
+     * @param deadLetter publish to the topic's dead-letter topic instead
+     * @param delay the time until the message is appended to the topic; an alternative to {@code deliverAt}
+     * @param ttl how long the message remains deliverable after it is appended
      */
     public record PublishMessage(
             Encoding encoding,
@@ -62,7 +62,7 @@ final class MessageJson {
         }
     }
 
-    /** The memory of a decoded message and of its JSON, but for the encoded key and payload. */
+    /** Estimates the memory of a decoded message and its JSON, excluding the encoded key and payload. */
     static long heapBytes(Record record) {
         return (long) MESSAGE_OVERHEAD_BYTES + record.heapBytes();
     }
@@ -73,10 +73,10 @@ final class MessageJson {
                 .toList();
     }
 
-    /** Either may be null. */
+    /** Either argument may be null. */
     static Due due(Duration delay, Instant deliverAt) {
         if (delay != null && deliverAt != null) {
-            throw Field.invalid("delay", "and deliverAt are both there; give one of them");
+            throw Field.invalid("delay", "and deliverAt are mutually exclusive; specify only one");
         }
         if (deliverAt != null) {
             return new Due.At(deliverAt);
@@ -84,7 +84,9 @@ final class MessageJson {
         return delay == null ? Due.NOW : new Due.After(delay);
     }
 
-    /** @param partition null, like durability, deadLetter and ttl, where the client has not said it */
+    /**
+     * {@code partition}, {@code durability}, {@code deadLetter} and {@code ttl} are null if the client omitted them.
+     */
     static PublishRequest request(
             String topic,
             Record message,
@@ -102,7 +104,7 @@ final class MessageJson {
                 due);
     }
 
-    /** @param scheduleId of a message that is not due yet, in the place of its id and offset */
+    /** @param scheduleId replaces the message id and offset for a scheduled message */
     public record Acknowledged(
             String messageId,
             String topic,
@@ -126,10 +128,10 @@ final class MessageJson {
     }
 
     /**
-     * Messages that were read.
+     * The result of a fetch.
      *
-     * @param startOffset the oldest offset that is kept
-     * @param endOffset the offset that the next message gets
+     * @param startOffset the oldest retained offset
+     * @param endOffset the offset that the next message will get
      */
     public record MessageList(
             String topic, int partition, long startOffset, long endOffset, List<FetchedMessage> messages) {
@@ -161,7 +163,7 @@ final class MessageJson {
         }
     }
 
-    /** What a producer has put into a message. */
+    /** The parts of a message that its producer supplied. */
     public record Content(String key, String payload, Map<String, String> headers) {
 
         static Content of(Record record, MessageBody body) {

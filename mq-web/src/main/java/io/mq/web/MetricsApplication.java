@@ -1,12 +1,13 @@
 package io.mq.web;
 
+import io.mq.web.request.BasePaths;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
 import java.util.Map;
 import java.util.Set;
 
-/** What monitoring asks for, at the path where monitoring looks for it. */
-@ApplicationPath("/metrics")
+/** Serves metrics at the path that Prometheus scrapes by default. */
+@ApplicationPath(BasePaths.METRICS)
 public class MetricsApplication extends Application {
 
     @Override

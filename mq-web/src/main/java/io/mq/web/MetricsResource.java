@@ -24,7 +24,7 @@ import jakarta.ws.rs.core.StreamingOutput;
 import jakarta.ws.rs.core.Variant;
 import java.util.List;
 
-/** Figures for monitoring. */
+/** Exposes the metrics of the node and of single topics. */
 @Path("/")
 @RequestScoped
 public class MetricsResource {
@@ -35,7 +35,7 @@ public class MetricsResource {
 
     private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
 
-    /** Where a scraper likes all equally, it gets the first. */
+    /** The first format is used if the scraper has no preference. */
     private static final List<Variant> WRITTEN =
             Variant.mediaTypes(MediaType.TEXT_PLAIN_TYPE, OPEN_METRICS).build();
 
@@ -45,7 +45,7 @@ public class MetricsResource {
     @Inject
     private Session session;
 
-    /** What went through a topic since the node's start, and what is in it. */
+    /** A topic's current size, and its traffic since the node started. */
     public record TopicMetrics(
             String topic,
             long messages,
@@ -58,7 +58,7 @@ public class MetricsResource {
             double deliveredPerSecond,
             List<TopicPartition> partitions) {}
 
-    /** Always text: a scraper that would rather have something else takes it, too. */
+    /** Always returns a text format, because scrapers that prefer another format also accept text. */
     @GET
     @FreeParameters("")
     public Response all(@Context Request request) {
@@ -69,7 +69,8 @@ public class MetricsResource {
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
         StreamingOutput body = out -> {
-            // With many topics a scrape builds tens of megabytes. The write only fills memory, and waits for no client.
+            // With many topics a scrape allocates tens of megabytes, so only one runs at a time. The write goes to
+            // memory and never blocks on the client.
             synchronized (SCRAPING) {
                 writer.write(out, registry.scrape());
             }

@@ -23,7 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** The node itself. */
+/** Reports this node's status, endpoints and health. */
 @Path("/")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -38,12 +38,12 @@ public class NodeResource {
     @Inject
     private NodeTls tls;
 
-    /** @param grpc host and port; missing while the node starts */
+    /** @param grpc host and port; absent while the node is starting */
     public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls) {}
 
     public record Health(boolean live, boolean ready, List<String> problems) {}
 
-    /** What the last start had to make up for. */
+    /** Statistics of the journal replay at the last start. */
     public record Recovery(long commands, long bytes, double milliseconds) {}
 
     /** A share of the memory budget. */
@@ -95,7 +95,7 @@ public class NodeResource {
                 status.warnings());
     }
 
-    /** For every user: a client that was given the HTTP address finds gRPC by it. */
+    /** Lets a client that has only the HTTP address discover the gRPC address. Any user may call it. */
     @GET
     @Path("endpoints")
     public Endpoints endpoints(@Context HttpServletRequest request, @Context UriInfo uri) {
@@ -110,7 +110,10 @@ public class NodeResource {
                 status.nodeId(), status.version(), grpc, tls.forClients().isPresent());
     }
 
-    /** Where gRPC listens at the address that the client has reached, its name for that fits route and certificate. */
+    /**
+     * If gRPC listens on the address that the client connected to, returns the host name that the client used, because
+     * that name is routable and matches the certificate. Otherwise returns the first listen address.
+     */
     static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
         return listening.stream()
                 .filter(each -> askedHost != null
@@ -123,7 +126,7 @@ public class NodeResource {
                         .findFirst());
     }
 
-    /** For probes, which need no user, and are told no more than that. */
+    /** Probes need no credentials. Only callers who may describe the cluster get the list of problems. */
     @GET
     @Path("health")
     public Response health() {

@@ -1,6 +1,7 @@
 package io.mq.web;
 
 import io.mq.web.request.Field;
+import io.mq.web.request.OriginAttribute;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import jakarta.servlet.annotation.WebServlet;
@@ -16,8 +17,8 @@ import java.util.Set;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Tells what the REST interface does, in YAML, or in JSON where that is asked for. The document is written by hand, like the
- * one of gRPC: what Payara reads from classes lacks errors and all but one of the bodies that an operation takes.
+ * Serves the OpenAPI document as YAML, or as JSON on request. Like the gRPC schema, the document is a source file: the
+ * one that Payara generates from classes lacks the errors and has only one body type per operation.
  */
 @WebServlet({OpenApiPage.PATH, OpenApiPage.PATH + "/"})
 public class OpenApiPage extends HttpServlet {
@@ -30,7 +31,7 @@ public class OpenApiPage extends HttpServlet {
     private static final byte[] JSON = json();
 
     private static byte[] read() {
-        try (InputStream in = OpenApiPage.class.getResourceAsStream("openapi.yaml")) {
+        try (InputStream in = OpenApiPage.class.getResourceAsStream("/io/mq/web/openapi.yaml")) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -43,7 +44,7 @@ public class OpenApiPage extends HttpServlet {
         return json.toJson(document).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param server how the document writes its server's URL */
+    /** @param server the format string of the server URL in this document */
     private static byte[] below(String prefix, byte[] document, String server) {
         return prefix.isEmpty()
                 ? document
@@ -63,7 +64,7 @@ public class OpenApiPage extends HttpServlet {
         String accept = request.getHeader("Accept");
         boolean isJsonWanted =
                 format == null ? accept != null && accept.contains("json") : format.equalsIgnoreCase("json");
-        String prefix = HttpDoor.originOf(request).prefix();
+        String prefix = OriginAttribute.get(request).prefix();
         byte[] document = isJsonWanted ? below(prefix, JSON, "\"url\":\"%s\"") : below(prefix, YAML, "- url: %s\n");
         response.setContentType(isJsonWanted ? "application/json" : "text/plain");
         response.setContentLength(document.length);

@@ -18,16 +18,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** How everything is doing, in JSON. */
+/** The JSON representations of the overview and its history. */
 final class OverviewJson {
-    /** What fits a first screen; the lists have the rest. */
+    /** As many as fit on one screen. The topic and group lists show the rest. */
     private static final int CONCERNS_MAX = 20;
 
     private static final int ROWS_MAX = 5;
 
     private OverviewJson() {}
 
-    /** Two decimals show one message in a step of the history; more are noise. */
+    /** Rounds to two decimals, which is enough to show a single message per history step. */
     static double rounded(double figure) {
         return Math.rint(figure * 100) / 100;
     }
@@ -45,7 +45,7 @@ final class OverviewJson {
             List<GroupSummary> slowestGroups,
             History history) {
 
-        /** @param history null where it is not asked for */
+        /** @param history null if it was not requested */
         static Overview of(Sample sample, History history) {
             Attention attention = new Attention(sample);
             return new Overview(
@@ -86,7 +86,7 @@ final class OverviewJson {
                     .toList();
         }
 
-        /** Sorting thousands for a few would be most of a request's work. */
+        /** Selects the top rows without a full sort, which would dominate the request's cost with thousands of rows. */
         private static <T> List<T> greatest(List<T> all, Comparator<T> order) {
             List<T> best = new ArrayList<>();
             for (T each : all) {
@@ -168,7 +168,10 @@ final class OverviewJson {
         }
     }
 
-    /** Columns of equal length: topics have the first two figures, a group the others. */
+    /**
+     * Time series as columns of equal length. Topics have the publish and delivery rates; a group has the other
+     * metrics.
+     */
     public record History(
             String since,
             long stepSeconds,

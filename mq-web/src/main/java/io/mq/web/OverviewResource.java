@@ -22,7 +22,9 @@ import jakarta.ws.rs.core.Response;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-/** How everything is doing. Each node answers by itself, since that matters most when no node leads. */
+/**
+ * Serves the overview. These requests are never forwarded, because the overview matters most when there is no leader.
+ */
 @Path("/")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -49,7 +51,7 @@ public class OverviewResource {
             return History.of(topic.isEmpty() ? watch.history() : watch.historyOfTopic(topic));
         }
         if (!topic.isEmpty()) {
-            throw Field.invalid("topic", "and group are both there; give one of them");
+            throw Field.invalid("topic", "and group are mutually exclusive; specify only one");
         }
         return History.of(watch.historyOfGroup(group));
     }
@@ -59,9 +61,9 @@ public class OverviewResource {
     @Produces(MediaType.SERVER_SENT_EVENTS)
     public CompletionStage<Response> events(
             @QueryParam("count") @Within(min = 1) Long count, @Context HttpServletRequest request) {
-        // JAX-RS would say GET for a HEAD too.
+        // JAX-RS would report a HEAD request as GET.
         if (request.getMethod().equals(HttpMethod.HEAD)) {
-            // Nothing would ever be written, so the stream would not notice that its client has gone.
+            // Nothing would ever be written, so the stream would not detect a disconnect.
             throw new NotAllowedException(Response.status(Response.Status.METHOD_NOT_ALLOWED)
                     .allow(HttpMethod.GET)
                     .build());

@@ -15,14 +15,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * An error as a client reads it. Source: RFC 9457.
+ * The body of an error response. Source: RFC 9457.
  *
- * @param type names the kind of problem for programs
+ * @param type the machine-readable kind of problem
  * @param title the same for every problem of this type
  * @param status the HTTP status
- * @param detail what was wrong, what was expected, what to do next
- * @param reason the last part of the type, as gRPC's ErrorInfo has it
- * @param metadata facts behind the detail
+ * @param detail what was wrong, what was expected, and what to do next
+ * @param reason the last part of the type; equals the reason in gRPC's ErrorInfo
+ * @param metadata machine-readable details
  */
 public record Problem(
         String type, String title, int status, String detail, String reason, Map<String, String> metadata) {
@@ -31,7 +31,7 @@ public record Problem(
 
     private static final int UNAUTHORIZED = 401;
 
-    /** Has browsers ask for a password. */
+    /** Makes browsers prompt for a password. */
     private static final String SIGN_IN = "Basic realm=\"mq\", charset=\"UTF-8\"";
 
     private static final Jsonb JSON = JsonbBuilder.create();
@@ -42,16 +42,16 @@ public record Problem(
         return of(statusOf(e), e.reason().name(), e.getMessage(), e.metadata());
     }
 
-    /** What HTTP itself has a name for: a path, a method or a media type that there is not. */
+    /** Describes an HTTP-level error, such as an unknown path or an unsupported method or media type. */
     static Problem ofHttp(int status, String method, String path) {
         String place = Field.shown(path);
         return ofHttp(
                 status,
                 switch (status) {
                     case 404 -> "there is nothing at " + place;
-                    case 405 -> "%s is not known at %s; Allow names what is".formatted(method, place);
-                    case 406 -> "%s has no answer of a type that Accept names; leave Accept out".formatted(place);
-                    case 415 -> place + " takes JSON; send it with Content-Type: application/json";
+                    case 405 -> "%s is not allowed at %s; the Allow header lists the supported methods".formatted(method, place);
+                    case 406 -> "%s cannot produce any of the accepted media types; omit the Accept header".formatted(place);
+                    case 415 -> place + " requires JSON; send it with Content-Type: application/json";
                     default -> "%s %s was refused".formatted(method, place);
                 });
     }
@@ -61,7 +61,7 @@ public record Problem(
         String reason = known == null
                 ? "HTTP_" + status
                 : known.getReasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z]+", "_");
-        return of(status, reason, detail + "; /openapi lists what there is", Map.of());
+        return of(status, reason, detail + "; /openapi describes the API", Map.of());
     }
 
     private static Problem of(int status, String reason, String detail, Map<String, String> metadata) {
@@ -79,7 +79,7 @@ public record Problem(
         return JSON.toJson(this).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Answers where no resource does. */
+    /** Writes this problem to a servlet response, for use outside JAX-RS. */
     void write(HttpServletResponse response) throws IOException {
         byte[] body = json();
         response.setStatus(status);

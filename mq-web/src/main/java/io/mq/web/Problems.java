@@ -19,14 +19,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** The one place that turns errors into answers. */
+/** Maps exceptions to HTTP responses for all resources. */
 final class Problems {
 
     private static final Logger LOG = System.getLogger(Problems.class.getName());
 
     private Problems() {}
 
-    /** What the broker refused. */
+    /** Maps the broker's errors. */
     @Provider
     public static final class Refusals implements ExceptionMapper<BrokerException> {
 
@@ -36,7 +36,7 @@ final class Problems {
         }
     }
 
-    /** What JAX-RS refused: unknown paths, methods, media types. */
+    /** Maps the errors of JAX-RS: unknown paths, methods and media types. */
     @Provider
     public static final class HttpErrors implements ExceptionMapper<WebApplicationException> {
 
@@ -64,7 +64,7 @@ final class Problems {
                     : problem.header(HttpHeaders.ALLOW, allowed).build();
         }
 
-        /** JAX-RS by itself says no more than the status. */
+        /** Replaces the default message of JAX-RS, which contains only the status. */
         private Problem problem(int status, String message) {
             return message.startsWith("HTTP " + status)
                     ? Problem.ofHttp(
@@ -73,7 +73,7 @@ final class Problems {
         }
     }
 
-    /** Bodies that cannot be read, and what nobody expected. */
+    /** Maps unreadable bodies and unexpected exceptions. */
     @Provider
     public static final class Everything implements ExceptionMapper<Throwable> {
 
@@ -89,7 +89,7 @@ final class Problems {
                         "the request cannot be read: %s; see /openapi".formatted(e.getMessage()),
                         Map.of("field", "body")));
             }
-            LOG.log(Level.ERROR, "A request failed in a way that nobody expected", e);
+            LOG.log(Level.ERROR, "A request failed unexpectedly", e);
             return answer(BrokerException.of(Reason.INTERNAL, "internal error: " + e));
         }
     }
@@ -100,12 +100,12 @@ final class Problems {
         return response.build();
     }
 
-    /** HTTP knows whole seconds alone. */
+    /** Retry-After allows only whole seconds. */
     static String seconds(Duration delay) {
         return Long.toString(Math.max(1, delay.toSeconds()));
     }
 
-    /** A refusal may have come up through a JSON parser or a future, which wrap it. */
+    /** Searches the causes, because a JSON parser or a future may have wrapped the exception. */
     private static Optional<BrokerException> refusalIn(Throwable e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof BrokerException refusal) {

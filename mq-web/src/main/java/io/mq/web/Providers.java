@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What every application here has beside its resources, so that all read requests and tell errors in the same way. */
+/** The providers that all JAX-RS applications share, so that they parse requests and report errors in the same way. */
 final class Providers {
 
-    /** WADL would be a second description beside {@link OpenApiPage}, and know less. */
+    /** Disables WADL, which would be a less complete duplicate of {@link OpenApiPage}. */
     static final Map<String, Object> PROPERTIES = Map.of("jersey.config.server.wadl.disableWadl", true);
 
     private Providers() {}

@@ -28,13 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Messages on their way in, one at a time. */
+/** Publishes one message per request. */
 @Path("topics/{topic}/messages")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
 public class PublishResource {
 
-    /** Query parameters that begin with this are headers of the message. */
+    /** Query parameters with this prefix are message headers. */
     static final String HEADER_PARAMETER = "header.";
 
     @Inject

@@ -18,12 +18,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** What people see of a queue group's messages and do with them, in JSON. */
+/** The JSON representations for inspecting and managing a queue group's messages. */
 final class QueueJson {
 
     private QueueJson() {}
 
-    /** @param partition 0 where it is missing */
+    /** @param partition defaults to 0 */
     public record Place(Integer partition, @Required Long offset) {
 
         static List<MessagePlace> read(List<Place> places) {
@@ -62,7 +62,7 @@ final class QueueJson {
         }
     }
 
-    /** @param original of an edited message */
+    /** @param original the content as published, if the message was edited */
     public record QueuedMessage(
             int partition,
             long offset,
@@ -90,7 +90,7 @@ final class QueueJson {
         }
     }
 
-    /** @param nextPageToken missing on the last page */
+    /** @param nextPageToken absent on the last page */
     public record QueuedMessageList(List<QueuedMessage> messages, String nextPageToken) {
 
         static QueuedMessageList of(Listing page, MessageBody body) {
@@ -109,7 +109,7 @@ final class QueueJson {
 
     public record Changed(int changed) {}
 
-    /** @param messages all that are dead or parked where it is missing */
+    /** @param messages defaults to all dead and parked messages */
     public record Redrive(
             String action,
             List<Place> messages,
@@ -118,9 +118,9 @@ final class QueueJson {
             @Within(min = 1, max = 100_000) Integer perSecond) {
 
         RedriveRequest toRequest() {
-            // A search that has found nothing must not turn into a redrive of everything.
+            // An empty search result must not turn into a redrive of everything.
             if (messages != null && messages.isEmpty()) {
-                throw Field.invalid("messages", "is empty; leave it out to redrive all that are dead or parked");
+                throw Field.invalid("messages", "is empty; omit it to redrive all dead and parked messages");
             }
             return new RedriveRequest(
                     action == null
@@ -138,7 +138,7 @@ final class QueueJson {
         }
     }
 
-    /** A queue group's messages in one topic. */
+    /** A queue group's statistics for one topic. */
     public record QueueTopic(
             String topic,
             long ready,

@@ -28,6 +28,7 @@ import io.mq.web.WorkJson.Received;
 import io.mq.web.WorkJson.Settle;
 import io.mq.web.WorkJson.Settled;
 import io.mq.web.request.Field;
+import io.mq.web.request.OriginAttribute;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
@@ -57,7 +58,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The messages of one topic as one group has them. A request that waits for a message holds no thread. */
+/** Serves one group's view of a topic's messages. A request that waits for a message holds no thread. */
 @Path("topics/{topic}/groups/{group}")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -90,7 +91,7 @@ public class QueueResource {
                 topic,
                 group,
                 Objects.requireNonNullElse(asked.consumerId(), ""),
-                HttpDoor.originOf(http).address(),
+                OriginAttribute.get(http).address(),
                 Optional.ofNullable(asked.lease()));
         Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
@@ -100,7 +101,7 @@ public class QueueResource {
                 .thenCompose(parcel -> send(parcel, encoding));
     }
 
-    /** Reads leased messages once there is memory for them. Without it they go back, which costs them no attempt. */
+    /** Reads leased messages once memory is available. If the wait fails, releases them without using an attempt. */
     private CompletionStage<Received> send(Parcel parcel, Encoding encoding) {
         return answers.exchange()
                 .awaitResponseMemory(parcel.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * parcel.count())
@@ -195,12 +196,13 @@ public class QueueResource {
             @PathParam("offset") Long offset,
             EditMessage edit) {
         if (edit.payload() == null && edit.headers() == null && edit.removeHeaders() == null) {
-            throw Field.invalid("payload", "or headers or removeHeaders must be there");
+            throw Field.invalid("payload", "or headers or removeHeaders is required");
         }
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
         Optional<ByteBuffer> payload =
                 Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
-        // The response has the edited and the original message. Their size is known only when it is too late to refuse.
+        // The response contains the edited and the original message. Reserve the maximum, because their sizes are known
+        // only after the edit has taken effect.
         return answers.exchange()
                 .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))
                 .thenCompose(granted -> answers.after(session.queues()
@@ -258,7 +260,7 @@ public class QueueResource {
             return answers.of(session.queues().redrive(topic, group, request), RedriveJob::of);
         }
         if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
-            throw Field.invalid("reason", "and cause pick the messages of a start; leave out messages and action");
+            throw Field.invalid("reason", "and cause select the messages for a new redrive; omit messages and action");
         }
         return answers.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
     }

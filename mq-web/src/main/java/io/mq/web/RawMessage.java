@@ -8,7 +8,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
-/** A message as an HTTP response: its payload is the body, and everything else in headers that any client can read. */
+/** Represents a message as an HTTP response, with the payload as the body and everything else in headers. */
 final class RawMessage {
 
     private RawMessage() {}
@@ -28,7 +28,7 @@ final class RawMessage {
         return response;
     }
 
-    /** HTTP headers carry neither all names nor all characters that a message's headers may have. */
+    /** URL-encodes a message header, because it may contain characters that HTTP headers do not allow. */
     private static String encoded(Header header) {
         return URLEncoder.encode(header.name(), StandardCharsets.UTF_8)
                 + "="

@@ -14,8 +14,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Charges lists, metrics and other responses to GET while they are serialized, and refuses one that does not fit before
- * any of it is sent. Other methods have had their effect by then, so their responses are only counted.
+ * Charges GET responses, such as lists and metrics, to the memory budget during serialization, and rejects one that
+ * does not fit before any of it is sent. Other methods have already taken effect by then, so their responses are only
+ * counted.
  */
 @Provider
 public class ResponseLimit implements ContainerRequestFilter, WriterInterceptor {
@@ -51,7 +52,7 @@ public class ResponseLimit implements ContainerRequestFilter, WriterInterceptor 
             context.setOutputStream(out);
         }
         for (ByteBuffer block : body.take()) {
-            out.write(block.array(), 0, block.limit());
+            out.write(block.array(), block.arrayOffset(), block.limit());
         }
     }
 }

@@ -5,11 +5,11 @@ import io.mq.core.search.Findings;
 import java.util.List;
 import java.util.Map;
 
-/** What searches and tails find, in JSON. */
+/** The JSON representations of search and tail results. */
 final class SearchJson {
     private SearchJson() {}
 
-    /** @param payloadBytes of the whole payload */
+    /** @param payloadBytes the size of the payload before truncation */
     public record FoundMessage(
             int partition,
             long offset,
@@ -36,8 +36,8 @@ final class SearchJson {
     }
 
     /**
-     * @param unsearched missing unless a tail was cut short before it had its last messages
-     * @param cursor missing at the end of a search
+     * @param unsearched present only if a tail stopped before it had found the requested number of recent messages
+     * @param cursor absent at the end of a search
      */
     public record FoundMessages(
             List<FoundMessage> messages, long scanned, long remaining, Long unsearched, String cursor) {

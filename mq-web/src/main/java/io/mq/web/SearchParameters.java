@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What both a search and a tail take. */
+/** The query parameters that search and tail requests share. */
 public class SearchParameters {
     @QueryParam("partition")
     private Integer partition;

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Looks for messages in all partitions of a topic. */
+/** Searches all partitions of a topic. */
 @Path("topics/{topic}/messages")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)

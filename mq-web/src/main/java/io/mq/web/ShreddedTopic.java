@@ -19,9 +19,9 @@ public record ShreddedTopic(String topic, String masterKey, List<Shredded.Retire
                 ? ""
                 : "Other topics still need them: wait until mq_encryption_former_keys is 0 on all nodes.\n";
         return """
-                Topic '%s' is deleted, and master key %s is in use now. Older copies of the topic open with:
+                Topic '%s' is deleted, and master key %s is in use now. Older copies of the topic can be decrypted with:
                 %s
-                %sOn each node in turn, take these keys out of the file, take 'spare' off the key in use, and restart the node.
+                %sOn each node in turn, remove these keys from the file, remove 'spare' from the key in use, and restart the node.
                 Then make a new backup, and destroy all copies of these keys and of older ones.
                 """.formatted(topic, masterKey, keys, wait);
     }

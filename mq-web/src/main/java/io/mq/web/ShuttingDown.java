@@ -6,17 +6,14 @@ import org.glassfish.grizzly.http.server.HttpHandler;
 import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.http.server.Response;
 
-/**
- * Answers in place of an application that stops. The HTTP server by itself would say that it failed, and then that there is
- * nothing at the path.
- */
+/** Responds with 503 while the application stops. Grizzly would otherwise report an internal error, and later 404. */
 final class ShuttingDown extends HttpHandler {
 
     private static final String RETRY_AFTER_SECONDS = "1";
 
-    /** Made in time: an application that has stopped loads no classes. */
+    /** Created in advance, because a stopped application cannot load classes. */
     private final Problem problem =
-            Problem.of(BrokerException.shuttingDown("ask another, or this one after its restart"));
+            Problem.of(BrokerException.shuttingDown("retry on another node, or on this node after it restarts"));
 
     private final byte[] body = problem.json();
 

@@ -13,25 +13,25 @@ import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
- * Makes it visible when the client of an {@link EventStream} takes nothing more. Events are so small that the kernel's usual
- * send buffer would take those of hours.
+ * Shrinks the send buffer of event streams, so that a client that stops reading is detected. The kernel's default
+ * buffer would hold hours of events.
  */
 final class StalledReaders extends HttpServerProbe.Adapter {
     private static final Logger LOG = System.getLogger(StalledReaders.class.getName());
 
-    /** An event or two. */
+    /** Enough for one or two events. */
     private static final int SEND_BUFFER_BYTES = 2048;
 
     @Override
-    @SuppressWarnings("rawtypes") // So is the probe.
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
         if (!request.getRequestURI().startsWith("/api/v1/events") || !(connection instanceof NIOConnection socket)) {
             return;
         }
-        // HTTP/2 shares its connection, and shows a stall in the window of its stream.
+        // HTTP/2 streams share a connection, and a stall shows in the stream's flow-control window.
         if (!isHttp2(request)) {
             shrinkBuffers(socket);
-            // Other answers would crawl through them.
+            // The small buffer would slow down later responses on this connection.
             request.getResponse().setHeader("Connection", "close");
         }
     }
@@ -45,7 +45,7 @@ final class StalledReaders extends HttpServerProbe.Adapter {
         try {
             ((SocketChannel) socket.getChannel()).setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The client of an event stream has gone", e);
+            LOG.log(Level.DEBUG, "The client of an event stream has disconnected", e);
         }
     }
 }

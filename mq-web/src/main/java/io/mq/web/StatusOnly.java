@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/** Keeps what an answer says of health, and tells no more of it than whether the node is up. */
+/** Replaces a detailed health report with only the status, UP or DOWN. */
 final class StatusOnly extends HttpServletResponseWrapper {
 
     private static final String UP = "{\"status\":\"UP\",\"checks\":[]}";
@@ -34,20 +34,20 @@ final class StatusOnly extends HttpServletResponseWrapper {
 
     @Override
     public void setContentLength(int length) {
-        // Of what is not sent.
+        // This is the length of the discarded body.
     }
 
     @Override
     public void setContentLengthLong(long length) {
-        // Of what is not sent.
+        // This is the length of the discarded body.
     }
 
     @Override
     public void flushBuffer() {
-        // Nothing is there to be sent before all of it is known.
+        // Nothing may be sent before the final status is known.
     }
 
-    /** To be called once the whole answer is there. */
+    /** Sends the status. Must be called after the original response is complete. */
     void send() throws IOException {
         String body = getStatus() == SC_OK ? UP : DOWN;
         HttpServletResponse response = (HttpServletResponse) getResponse();
@@ -71,7 +71,7 @@ final class StatusOnly extends HttpServletResponseWrapper {
 
         @Override
         public void setWriteListener(WriteListener listener) {
-            throw new UnsupportedOperationException("what is kept here is not sent");
+            throw new UnsupportedOperationException("this stream is never sent to the client");
         }
     }
 }

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Follows the ends of all partitions of a topic. A request that waits holds no thread. */
+/** Tails all partitions of a topic. A waiting request holds no thread. */
 @Path("topics/{topic}/tail")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -40,7 +40,8 @@ public class TailResource {
         Query query = asked.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
         return asked.answer(answers, () -> {
-            // Such a tail begins at the topic's end, so a second one would silently miss what the first one found.
+            // This tail starts at the end of the topic, so a retry would silently skip the messages that the first run
+            // found.
             if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
                 throw answers.noMemory();
             }

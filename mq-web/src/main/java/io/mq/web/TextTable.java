@@ -2,7 +2,7 @@ package io.mq.web;
 
 import java.util.List;
 
-/** Rows of texts for people, with their columns one below the other. */
+/** Formats rows as a plain-text table with aligned columns. */
 final class TextTable {
 
     private TextTable() {}

@@ -27,14 +27,14 @@ import org.glassfish.grizzly.ssl.SSLEngineConfigurator;
 import org.glassfish.grizzly.ssl.SSLUtils;
 
 /**
- * TLS in front of the application server's HTTP. It has the certificates of gRPC, renewed as those are, and serves clients
- * without TLS at the same address where it is to, which the application server's own settings offer neither of.
+ * Adds TLS to Payara's HTTP listener. It shares the certificates of gRPC, including their renewal, and can accept
+ * plaintext on the same port. Payara's own TLS settings support neither.
  */
 final class TlsFilter extends SSLBaseFilter {
 
     private static final String PLAIN = "io.mq.plain";
 
-    private static final String NO_TLS = "this address is served with TLS; ask again with https:// in front of it";
+    private static final String NO_TLS = "this address requires TLS; retry with https://";
 
     private final ServerTls tls;
     private final SSLContext context;
@@ -46,19 +46,19 @@ final class TlsFilter extends SSLBaseFilter {
         setRenegotiationDisabled(true);
     }
 
-    /** Has connections begin with TLS from now on. */
+    /** Enables TLS for new connections. */
     static void putInto(TCPNIOTransport transport, ServerTls tls) {
         FilterChainBuilder chain = FilterChainBuilder.stateless();
         for (Filter filter : (FilterChain) transport.getProcessor()) {
             chain.add(filter);
         }
-        // Behind the one that reads from the socket.
+        // The filter at index 0 reads from the socket.
         chain.add(1, new TlsFilter(tls, tls.context()));
-        // TLS agrees on no HTTP/2: that of Payara loses requests where a browser sends many at once.
+        // HTTP/2 is not negotiated, because Payara's implementation loses requests when a browser sends many at once.
         transport.setProcessor(chain.build());
     }
 
-    /** The chain that the client has presented, its own certificate first; empty for none. */
+    /** Returns the client's certificate chain, leaf first, or an empty list if the client presented none. */
     static List<X509Certificate> clientCertificates(Connection<?> connection) {
         SSLEngine engine = SSLUtils.getSSLEngine(connection);
         try {
@@ -72,7 +72,7 @@ final class TlsFilter extends SSLBaseFilter {
         }
     }
 
-    /** Grizzly would have TLS begin before it is known whether it does. */
+    /** Does nothing, because Grizzly would start TLS before it is known whether the client uses it. */
     @Override
     public void onAdded(FilterChain chain) {}
 
@@ -100,7 +100,7 @@ final class TlsFilter extends SSLBaseFilter {
         }
     }
 
-    /** Sends the alert that TLS has for the client, which else would see nothing but a closed connection. */
+    /** Sends the pending TLS alert. The client would otherwise see only a closed connection. */
     private static void tellWhy(FilterChainContext filters) throws SSLException {
         SSLEngine engine = SSLUtils.getSSLEngine(filters.getConnection());
         ByteBuffer alert = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());

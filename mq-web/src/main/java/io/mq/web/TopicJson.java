@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** What is said about topics, in JSON. */
+/** The JSON representations of topics. */
 final class TopicJson {
 
     private static final String FOREVER = "forever";
@@ -26,14 +26,14 @@ final class TopicJson {
     private TopicJson() {}
 
     /**
-     * What a topic sets for itself; what is missing follows the broker's configuration.
+     * A topic's settings. Omitted members default to the broker's configuration.
      *
      * @param retention such as {@code 7d}, or {@code forever}
      * @param retentionBytes per partition; 0 for no limit
-     * @param messageBytesMax key, payload and headers together
-     * @param validateCompressed whether a compressed batch is restored and looked into before it is stored
-     * @param ttl for how long a message is delivered, written like {@code retention}
-     * @param keepUnsettled whether retention waits for what a queue group has not settled
+     * @param messageBytesMax the maximum total size of key, payload and headers
+     * @param validateCompressed whether a compressed batch is decompressed and validated before it is stored
+     * @param ttl how long a message remains deliverable, in the format of {@code retention}
+     * @param keepUnsettled whether retention keeps messages that a queue group has not settled
      */
     public record TopicSettings(
             String retention,
@@ -85,14 +85,16 @@ final class TopicJson {
         }
     }
 
-    /** @param partitions 1 where it is missing or 0 */
+    /** @param partitions 1 if omitted or 0 */
     public record CreateTopic(
             @Required String name, @Within(min = 0) Integer partitions, TopicSettings config) {}
 
-    /** What is missing stays as it is, and so do the partitions where they are 0. */
+    /** Omitted members stay unchanged. A partition count of 0 counts as omitted. */
     public record AlterTopic(@Within(min = 0) Integer partitions, TopicSettings config) {}
 
-    /** @param groups that read it; {@code lag} and {@code dead} are their sums */
+    /**
+     * @param groups the number of groups that read the topic; {@code lag} and {@code dead} are sums over these groups
+     */
     public record TopicSummary(
             String name,
             int partitions,
@@ -130,14 +132,14 @@ final class TopicJson {
         }
     }
 
-    /** @param nextPageToken missing on the last page */
+    /** @param nextPageToken absent on the last page */
     public record TopicList(List<TopicSummary> topics, int total, String nextPageToken) {}
 
     /**
      * One partition.
      *
-     * @param startOffset the oldest offset that is kept
-     * @param endOffset the offset that the next message gets
+     * @param startOffset the oldest retained offset
+     * @param endOffset the offset that the next message will get
      */
     public record TopicPartition(int partition, long startOffset, long endOffset, long bytes) {}
 

@@ -10,6 +10,7 @@ import io.mq.web.TopicJson.TopicDetails;
 import io.mq.web.TopicJson.TopicList;
 import io.mq.web.TopicJson.TopicSettings;
 import io.mq.web.TopicJson.TopicSummary;
+import io.mq.web.request.OriginAttribute;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -33,7 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToDoubleFunction;
 
-/** Topics. */
+/** Describes and manages topics. */
 @Path("topics")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -64,7 +65,7 @@ public class TopicsResource {
             CreateTopic request, @Context UriInfo uri, @Context HttpServletRequest http) {
         String name = request.name();
         int partitions = request.partitions() == null ? 0 : request.partitions();
-        String topics = HttpDoor.originOf(http).external(uri.getAbsolutePath());
+        String topics = OriginAttribute.get(http).external(uri.getAbsolutePath());
         return answers.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
             Response.ResponseBuilder response = created.isNew()
                     ? Response.created(UriBuilder.fromUri(topics).path(name).build())
@@ -85,7 +86,7 @@ public class TopicsResource {
         });
     }
 
-    /** One request at a time, because the descriptions of all partitions may take megabytes. */
+    /** Runs for one request at a time, because the descriptions of all partitions may take megabytes. */
     private List<Gauges.TopicReading> readings(ListParameters asked) {
         synchronized (DESCRIBING) {
             return session.topics().stream()

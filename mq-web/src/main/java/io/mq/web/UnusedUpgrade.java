@@ -7,13 +7,14 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
 
 /**
- * Has requests end that offer another protocol, as each GET of Apache's HTTP client does. The HTTP server takes all that
- * follows on the connection for their bodies, even where nobody takes the offer, and whoever reads them waits.
+ * Marks a request with an Upgrade header and no body as complete. Apache HttpClient sends this header with every GET.
+ * Grizzly treats the rest of the connection as the body even if the upgrade is ignored, so reading the body would
+ * block.
  */
 final class UnusedUpgrade extends HttpServerProbe.Adapter {
 
     @Override
-    @SuppressWarnings("rawtypes") // So is the probe.
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
         HttpRequestPacket packet = request.getRequest();
         if (packet.isIgnoreContentModifiers() && packet.getContentLength() <= 0 && !packet.isChunked()) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The states and verbs of queues as JSON has them: written in lower case, read in either. */
+/** Converts enum constants to and from their names in JSON. Output is in lower case; input is case-insensitive. */
 final class Words {
 
     private Words() {}
@@ -27,12 +27,12 @@ final class Words {
                                         Field.shown(text))));
     }
 
-    /** The same for a word that may be left out. */
+    /** Like {@link #read}, for an optional value. */
     static <E extends Enum<E>> Optional<E> find(String field, String text, E[] known) {
         return given(text).map(word -> read(field, word, known));
     }
 
-    /** Empty for null, and for what a form sends of a field that nobody has filled in. */
+    /** Returns empty for null and for the empty string, which a form sends for a blank field. */
     static Optional<String> given(String text) {
         return Optional.ofNullable(text).filter(word -> !word.isEmpty());
     }

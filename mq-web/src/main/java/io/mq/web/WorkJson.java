@@ -15,17 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** What workers of a queue group say and are told, in JSON. */
+/** The JSON requests and responses of queue workers. */
 final class WorkJson {
 
     private static final int MESSAGES_MAX = 1000;
 
-    /** Longer than any token. Answers repeat it, and have to stay small. */
+    /** Longer than any valid token. Responses echo the token and must stay small. */
     private static final int TOKEN_CHARS_MAX = 200;
 
     private WorkJson() {}
 
-    /** @param waitTime no component of a record may be called {@code wait} */
+    /** @param waitTime {@code wait} in JSON; Java does not allow that name for a record component */
     public record Receive(
             @Within(min = 1, max = MESSAGES_MAX) Integer max,
             @JsonbProperty("wait") Duration waitTime,
@@ -88,7 +88,7 @@ final class WorkJson {
 
         Settlement toSettlement(String path) {
             if (token.length() > TOKEN_CHARS_MAX) {
-                throw Field.invalid(path + "token", "must be as receive has given it, found " + Field.shown(token));
+                throw Field.invalid(path + "token", "must be a token returned by receive, found " + Field.shown(token));
             }
             return new Settlement(
                     token,
@@ -107,7 +107,7 @@ final class WorkJson {
         }
     }
 
-    /** Has {@code state} where it is {@code ok}, and else {@code error}. */
+    /** Contains {@code state} if {@code ok} is true, otherwise {@code error}. */
     public record SettleResult(String token, boolean ok, String state, Problem error) {
 
         static SettleResult of(Settlement asked, Settlement.Result result) {

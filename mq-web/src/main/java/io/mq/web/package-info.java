@@ -1,2 +1,5 @@
-/** The HTTP edge: translates requests into calls of the broker and its answers into JSON. No rule of the broker lives here. */
+/**
+ * The HTTP API: translates requests into broker calls, and their results into JSON. It contains no broker logic. This
+ * package wires the sub-packages into the application server.
+ */
 package io.mq.web;

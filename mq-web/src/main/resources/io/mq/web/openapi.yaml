@@ -3,11 +3,11 @@ info:
   title: mq
   version: v1
   description: |
-    Topics, messages, consumer groups, the node itself and its cluster.
+    Manages topics, messages, consumer groups, the node and its cluster.
 
-    A request says what is declared here and nothing else: an unknown parameter or member is refused, and what is
-    refused changes nothing. Names may also be written in snake case, such as `dead_letter`, whole numbers as text or
-    with an exponent, and `null` stands for what is left out. Errors are problem+json.
+    A request with an unknown parameter or member is rejected, and a rejected request changes nothing.
+    Names may also be written in snake case, such as `dead_letter`. Integers may be written as strings or with an
+    exponent, and `null` counts as omitted. Errors are returned as problem+json.
 servers:
   - url: /
 security:
@@ -29,7 +29,7 @@ paths:
     get:
       operationId: listTopics
       tags: [topics]
-      summary: List topics with their figures
+      summary: List topics with their statistics
       parameters:
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/pageSize'
@@ -38,7 +38,7 @@ paths:
         - $ref: '#/components/parameters/order'
         - name: sort
           in: query
-          description: "By name where it is missing"
+          description: "The sort key; defaults to name"
           schema: { type: string, enum: [name, partitions, messages, bytes, scheduled, publishedPerSecond, deliveredPerSecond, groups, lag, dead] }
       responses:
         '200':
@@ -52,7 +52,7 @@ paths:
     post:
       operationId: createTopic
       tags: [topics]
-      summary: Create a topic; one that is there with the same settings is fine
+      summary: Create a topic; also succeeds if it exists with the same settings
       requestBody:
         required: true
         content:
@@ -60,12 +60,12 @@ paths:
             schema: { $ref: '#/components/schemas/CreateTopic' }
       responses:
         '200':
-          description: It was there
+          description: The topic already existed
           content:
             application/json:
               schema: { $ref: '#/components/schemas/TopicDetails' }
         '201':
-          description: It is new
+          description: The topic was created
           content:
             application/json:
               schema: { $ref: '#/components/schemas/TopicDetails' }
@@ -95,7 +95,7 @@ paths:
     patch:
       operationId: alterTopic
       tags: [topics]
-      summary: Add partitions or change settings; what is left out stays
+      summary: Add partitions or change settings; omitted members stay unchanged
       parameters:
         - $ref: '#/components/parameters/topic'
       requestBody:
@@ -105,7 +105,7 @@ paths:
             schema: { $ref: '#/components/schemas/AlterTopic' }
       responses:
         '200':
-          description: The topic as it is now
+          description: The updated topic
           content:
             application/json:
               schema: { $ref: '#/components/schemas/TopicDetails' }
@@ -124,7 +124,7 @@ paths:
         - $ref: '#/components/parameters/topic'
       responses:
         '204':
-          description: It is gone
+          description: Deleted
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
@@ -136,12 +136,12 @@ paths:
     post:
       operationId: shredTopic
       tags: [topics]
-      summary: Delete an encrypted topic, go on to a spare master key, and learn which keys to destroy
+      summary: Delete an encrypted topic, switch to a spare master key, and list the keys to destroy
       parameters:
         - $ref: '#/components/parameters/topic'
       responses:
         '200':
-          description: It is gone
+          description: Deleted
           content:
             application/json:
               schema: { $ref: '#/components/schemas/ShreddedTopic' }
@@ -159,8 +159,8 @@ paths:
       tags: [messages]
       summary: "Search all partitions, without consuming"
       description: |
-        A request reads 64 MiB or for 2 s, so an answer may be empty and have a cursor to go on with.
-        `header.<name>=<value>`, which this document cannot declare, asks for a header; with an empty value, for any.
+        A request stops after 64 MiB or 2 s, so a response may be empty and still have a cursor to continue from.
+        `header.<name>=<value>`, which this document cannot declare, filters by header; an empty value matches any value.
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/onlyPartition'
@@ -173,15 +173,15 @@ paths:
         - $ref: '#/components/parameters/encoding'
         - name: order
           in: query
-          description: "Which come first"
+          description: "Which messages come first"
           schema: { type: string, enum: [newest, oldest], default: newest }
         - name: since
           in: query
-          description: "Only messages of this time or later"
+          description: "Only messages appended at or after this time"
           schema: { type: string, format: date-time }
         - name: until
           in: query
-          description: "Only messages of this time or earlier"
+          description: "Only messages appended at or before this time"
           schema: { type: string, format: date-time }
         - name: fromOffset
           in: query
@@ -193,7 +193,7 @@ paths:
           schema: { type: integer, format: int64, minimum: 0 }
       responses:
         '200':
-          description: "What this request has found"
+          description: "The messages found by this request"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/FoundMessages' }
@@ -205,39 +205,39 @@ paths:
     post:
       operationId: publish
       tags: [messages]
-      summary: Publish a message; the answer comes when it is as durable as it says
+      summary: Publish a message; responds once the message has the reported durability
       description: |
-        JSON says everything in the body. A body of any other type is the payload as it is, and the parameters say the rest:
-        those below, and `header.<name>` for each header, which this document cannot declare.
+        A JSON body describes the whole message. A body of any other type is the raw payload, and query parameters supply the
+        rest: those below, and `header.<name>` for each header, which this document cannot declare.
       parameters:
         - $ref: '#/components/parameters/topic'
         - name: key
           in: query
-          description: Of a body that is not JSON; messages with equal keys go to the same partition
+          description: For a non-JSON body; messages with equal keys go to the same partition
           schema: { type: string }
         - name: partition
           in: query
-          description: "Of a body that is not JSON; where it is missing, the key decides, or each partition takes its turn"
+          description: "For a non-JSON body; by default chosen by key, or round-robin without a key"
           schema: { type: integer, format: int32 }
         - name: durability
           in: query
-          description: Of a body that is not JSON; the least that the answer may promise
+          description: For a non-JSON body; the minimum durability that the response must confirm
           schema: { $ref: '#/components/schemas/Durability' }
         - name: deadLetter
           in: query
-          description: "Of a body that is not JSON; publish to the topic's dead letters instead"
+          description: "For a non-JSON body; publish to the dead-letter topic instead"
           schema: { type: boolean }
         - name: delay
           in: query
-          description: "Of a body that is not JSON; it joins the topic after this time span"
+          description: "For a non-JSON body; append the message to the topic after this duration"
           schema: { type: string }
         - name: deliverAt
           in: query
-          description: "Of a body that is not JSON; it joins the topic then"
+          description: "For a non-JSON body; append the message to the topic at this time"
           schema: { type: string, format: date-time }
         - name: ttl
           in: query
-          description: "Of a body that is not JSON; for how long it is delivered"
+          description: "For a non-JSON body; how long the message remains deliverable"
           schema: { type: string }
       requestBody:
         required: true
@@ -248,7 +248,7 @@ paths:
             schema: { type: string, format: binary }
       responses:
         '201':
-          description: It is stored
+          description: The message is stored
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Acknowledged' }
@@ -265,21 +265,21 @@ paths:
     get:
       operationId: fetch
       tags: [messages]
-      summary: Read messages from an offset on
+      summary: Read messages starting at an offset
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/partition'
         - name: offset
           in: query
-          description: The first one to read; the oldest that is kept where it is missing
+          description: The first offset to read; defaults to the oldest retained offset
           schema: { type: integer, format: int64 }
         - name: max
           in: query
-          description: Messages at the most
+          description: The maximum number of messages
           schema: { type: integer, format: int32, minimum: 1, maximum: 1000, default: 100 }
         - name: maxBytes
           in: query
-          description: The answer ends when this is exceeded; one message always fits
+          description: The response ends once this size is exceeded; one message always fits
           schema: { type: integer, format: int32, minimum: 1, maximum: 8388608, default: 1048576 }
         - name: wait
           in: query
@@ -288,7 +288,7 @@ paths:
         - $ref: '#/components/parameters/encoding'
       responses:
         '200':
-          description: What there is
+          description: The available messages
           content:
             application/json:
               schema: { $ref: '#/components/schemas/MessageList' }
@@ -301,18 +301,18 @@ paths:
     get:
       operationId: fetchKept
       tags: [messages]
-      summary: Read unsettled messages that queue groups keep although retention has passed them
+      summary: Read unsettled messages that queue groups have kept beyond retention
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/partition'
         - name: offset
           in: query
-          description: The lowest one to read
+          description: The lowest offset to read
           schema: { type: integer, format: int64, default: 0 }
         - $ref: '#/components/parameters/encoding'
       responses:
         '200':
-          description: The next ones below startOffset, as they were published; none after the last
+          description: The next messages below startOffset, as published; empty if there are no more
           content:
             application/json:
               schema: { $ref: '#/components/schemas/MessageList' }
@@ -324,20 +324,20 @@ paths:
     get:
       operationId: fetchRaw
       tags: [messages]
-      summary: "Read one message's payload as it is"
+      summary: "Read the raw payload of one message"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/partition'
         - $ref: '#/components/parameters/offset'
       responses:
         '200':
-          description: The payload; the rest is in headers
+          description: The payload; the other parts of the message are in response headers
           headers:
             Mq-Message-Id: { schema: { type: string } }
             Mq-Offset: { schema: { type: integer, format: int64 } }
             Mq-Timestamp: { schema: { type: string, format: date-time } }
-            Mq-Key: { description: In base64, schema: { type: string, format: byte } }
-            Mq-Headers: { description: Written like a query string, schema: { type: string } }
+            Mq-Key: { description: The key in base64, schema: { type: string, format: byte } }
+            Mq-Headers: { description: "The message headers, encoded like a query string", schema: { type: string } }
           content:
             application/octet-stream:
               schema: { type: string, format: binary }
@@ -350,17 +350,17 @@ paths:
     delete:
       operationId: cancelScheduled
       tags: [messages]
-      summary: "Take back a message that is not due yet"
+      summary: "Cancel a scheduled message"
       parameters:
         - $ref: '#/components/parameters/topic'
         - name: scheduleId
           in: path
           required: true
-          description: "As publishing has answered it"
+          description: "The scheduleId from the publish response"
           schema: { type: string }
       responses:
         '204':
-          description: "It will not join the topic"
+          description: "The message was cancelled"
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
@@ -372,7 +372,7 @@ paths:
     post:
       operationId: receive
       tags: [queues]
-      summary: "Lease messages; an unknown group becomes a queue group that begins at the oldest"
+      summary: "Lease messages; an unknown group is created as a queue group that starts at the oldest message"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -383,7 +383,7 @@ paths:
             schema: { $ref: '#/components/schemas/Receive' }
       responses:
         '200':
-          description: "What was ready, perhaps nothing"
+          description: "The leased messages; may be empty"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Received' }
@@ -398,7 +398,7 @@ paths:
     post:
       operationId: settle
       tags: [queues]
-      summary: "Say what has become of leased messages"
+      summary: "Settle leased messages"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -409,7 +409,7 @@ paths:
             schema: { $ref: '#/components/schemas/Settle' }
       responses:
         '200':
-          description: "One result for each, in order; some may have failed"
+          description: "One result per message, in request order; some may have failed"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Settled' }
@@ -424,22 +424,22 @@ paths:
     get:
       operationId: explain
       tags: [queues]
-      summary: "Why a message was or was not delivered to a group of either kind"
+      summary: "Explain why a message was or was not delivered to a log group or queue group"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
         - name: partition
           in: query
-          description: "That of the message"
+          description: "Identifies the message"
           schema: { type: integer, format: int32, default: 0 }
         - name: offset
           in: query
           required: true
-          description: "That of the message"
+          description: "Identifies the message"
           schema: { type: integer, format: int64 }
       responses:
         '200':
-          description: "In words and in fields"
+          description: "The explanation, as text and as structured fields"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Explained' }
@@ -463,13 +463,13 @@ paths:
         - $ref: '#/components/parameters/pageToken'
         - name: pageSize
           in: query
-          description: "Messages at the most; 0 means 100"
+          description: "The maximum number of messages; 0 means 100"
           schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 100 }
         - $ref: '#/components/parameters/cause'
         - $ref: '#/components/parameters/reason'
       responses:
         '200':
-          description: "One page, by partition and offset"
+          description: "One page, sorted by partition and offset"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/QueuedMessageList' }
@@ -494,7 +494,7 @@ paths:
         - $ref: '#/components/parameters/reason'
       responses:
         '200':
-          description: "A QueuedMessage in each line; where it breaks off, the last line has a Problem under error"
+          description: "One QueuedMessage per line; if the export fails midway, the last line has a Problem in its error member"
           content:
             application/x-ndjson:
               schema: { type: string, format: binary }
@@ -508,7 +508,7 @@ paths:
     patch:
       operationId: editMessage
       tags: [queues]
-      summary: "Give a dead or parked message another content, for this group alone"
+      summary: "Edit a dead or parked message, for this group only"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -521,7 +521,7 @@ paths:
             schema: { $ref: '#/components/schemas/EditMessage' }
       responses:
         '200':
-          description: "The message, with its original"
+          description: "The edited message and its original content"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/QueuedMessage' }
@@ -547,7 +547,7 @@ paths:
             schema: { $ref: '#/components/schemas/Selection' }
       responses:
         '200':
-          description: "How many were"
+          description: "The number of messages changed"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Changed' }
@@ -562,7 +562,7 @@ paths:
     post:
       operationId: skipMessages
       tags: [queues]
-      summary: "Give up parked, delayed, blocked and dead messages"
+      summary: "Skip parked, delayed, blocked and dead messages"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -573,7 +573,7 @@ paths:
             schema: { $ref: '#/components/schemas/Selection' }
       responses:
         '200':
-          description: "How many were"
+          description: "The number of messages changed"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Changed' }
@@ -588,17 +588,17 @@ paths:
     get:
       operationId: listFailureReasons
       tags: [queues]
-      summary: "Count dead or parked messages by why they have failed"
+      summary: "Count dead or parked messages by failure reason"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
         - name: state
           in: query
-          description: "Of the messages"
+          description: "The state of the messages"
           schema: { type: string, enum: [dead, parked], default: dead }
       responses:
         '200':
-          description: "The 100 most frequent"
+          description: "The 100 most frequent reasons"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/FailureReasonList' }
@@ -611,7 +611,7 @@ paths:
     post:
       operationId: discardMessages
       tags: [queues]
-      summary: "Give up dead or parked messages: all, named ones, or those that have failed in one way"
+      summary: "Discard dead or parked messages: all, selected ones, or those with a given cause or reason"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -622,7 +622,7 @@ paths:
             schema: { $ref: '#/components/schemas/Discard' }
       responses:
         '200':
-          description: "How many were, or would be"
+          description: "The number of messages discarded, or matched in a dry run"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Changed' }
@@ -637,7 +637,7 @@ paths:
     get:
       operationId: showRedrive
       tags: [queues]
-      summary: "How far the last redrive has come"
+      summary: "Get the progress of the latest redrive"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -656,7 +656,7 @@ paths:
     post:
       operationId: redrive
       tags: [queues]
-      summary: "Start, stop, resume or cancel the job that hands a group its dead and parked messages again"
+      summary: "Start, stop, resume or cancel the job that redelivers dead and parked messages to a group"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -684,8 +684,8 @@ paths:
       tags: [messages]
       summary: "Wait for new messages in all partitions"
       description: |
-        Without a cursor it begins at the topic's end.
-        `header.<name>=<value>`, which this document cannot declare, asks for a header; with an empty value, for any.
+        Without a cursor, the tail starts at the end of the topic.
+        `header.<name>=<value>`, which this document cannot declare, filters by header; an empty value matches any value.
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/onlyPartition'
@@ -698,15 +698,15 @@ paths:
         - $ref: '#/components/parameters/encoding'
         - name: last
           in: query
-          description: "Without a cursor, answer at once with so many of the newest"
+          description: "Without a cursor, immediately return this many of the newest messages"
           schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }
         - name: wait
           in: query
-          description: "For the first message, up to 30s"
+          description: "How long to wait for the first message, up to 30s"
           schema: { type: string, default: 0s }
       responses:
         '200':
-          description: "Messages, the oldest first, and always a cursor"
+          description: "The messages, oldest first; always includes a cursor"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/FoundMessages' }
@@ -719,7 +719,7 @@ paths:
     get:
       operationId: listGroups
       tags: [groups]
-      summary: List the groups that have committed something or have members
+      summary: List the groups that have committed offsets or members
       parameters:
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/pageSize'
@@ -728,11 +728,11 @@ paths:
         - $ref: '#/components/parameters/order'
         - name: sort
           in: query
-          description: "By name where it is missing"
+          description: "The sort key; defaults to name"
           schema: { type: string, enum: [name, members, lag, lagSeconds, consumedPerSecond, leased, delayed, parked, dead] }
         - name: topic
           in: query
-          description: "Only groups that read this topic, with their figures of it alone"
+          description: "Only groups that read this topic, with statistics for this topic only"
           schema: { type: string }
         - name: state
           in: query
@@ -748,7 +748,7 @@ paths:
           schema: { type: integer, format: int64, minimum: 0, default: 0 }
         - name: minDead
           in: query
-          description: "Only groups with at least so many dead messages"
+          description: "Only groups with at least this many dead messages"
           schema: { type: integer, format: int64, minimum: 0, default: 0 }
       responses:
         '200':
@@ -779,7 +779,7 @@ paths:
     patch:
       operationId: alterGroup
       tags: [groups]
-      summary: "Change a group's settings, or create it; what is left out stays"
+      summary: "Create a group or change its settings; omitted members stay unchanged"
       parameters:
         - $ref: '#/components/parameters/group'
       requestBody:
@@ -789,7 +789,7 @@ paths:
             schema: { $ref: '#/components/schemas/GroupConfig' }
       responses:
         '200':
-          description: "Its settings now"
+          description: "The updated settings"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/GroupConfig' }
@@ -813,7 +813,7 @@ paths:
             schema: { $ref: '#/components/schemas/GroupConfig' }
       responses:
         '200':
-          description: "Its settings now"
+          description: "The updated settings"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/GroupConfig' }
@@ -827,12 +827,12 @@ paths:
     delete:
       operationId: deleteGroup
       tags: [groups]
-      summary: Forget all that a group has committed
+      summary: Delete a group and its committed offsets
       parameters:
         - $ref: '#/components/parameters/group'
       responses:
         '204':
-          description: It is forgotten
+          description: The group was deleted
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
@@ -844,13 +844,13 @@ paths:
     get:
       operationId: fetchOffsets
       tags: [groups]
-      summary: What a group has committed in a topic
+      summary: Get a group's committed offsets in a topic
       parameters:
         - $ref: '#/components/parameters/group'
         - name: topic
           in: query
           required: true
-          description: Which topic
+          description: The topic name
           schema: { type: string }
       responses:
         '200':
@@ -875,7 +875,7 @@ paths:
             schema: { $ref: '#/components/schemas/CommitOffset' }
       responses:
         '200':
-          description: What is committed now
+          description: The committed offset
           content:
             application/json:
               schema: { $ref: '#/components/schemas/CommittedOffset' }
@@ -891,7 +891,7 @@ paths:
     post:
       operationId: seek
       tags: [groups]
-      summary: "Move a group to other offsets of a topic or of all its topics, forward or back"
+      summary: "Move a group's offsets forward or back, in one topic or in all its topics"
       parameters:
         - $ref: '#/components/parameters/group'
       requestBody:
@@ -901,7 +901,7 @@ paths:
             schema: { $ref: '#/components/schemas/SeekGroup' }
       responses:
         '200':
-          description: "What was done, or would be"
+          description: "The result of the seek or dry run"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/SoughtGroup' }
@@ -923,15 +923,15 @@ paths:
         - $ref: '#/components/parameters/pageToken'
         - name: topic
           in: query
-          description: "Only those of this topic"
+          description: "Only queues of this topic"
           schema: { type: string }
         - name: group
           in: query
-          description: "Only those of this group"
+          description: "Only queues of this group"
           schema: { type: string }
       responses:
         '200':
-          description: "One page, those with the most first"
+          description: "One page; queues with the most dead and parked messages come first"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/DeadLetterQueueList' }
@@ -942,15 +942,15 @@ paths:
     get:
       operationId: overview
       tags: [overview]
-      summary: "Tell whether all is well, and what needs attention"
+      summary: "Get the overall health and the current problems"
       parameters:
         - name: history
           in: query
-          description: "With the rates of the last hour"
+          description: "Include the rates of the last hour"
           schema: { type: boolean, default: false }
       responses:
         '200':
-          description: "Of all that the caller may see"
+          description: "The overview of everything that the caller may see"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Overview' }
@@ -961,15 +961,15 @@ paths:
     get:
       operationId: history
       tags: [overview]
-      summary: "Tell the figures of the last hour"
+      summary: "Get the metrics of the last hour"
       parameters:
         - name: topic
           in: query
-          description: "Of this topic, rather than of all"
+          description: "Return the metrics of this topic instead of all topics"
           schema: { type: string }
         - name: group
           in: query
-          description: "Of this group instead"
+          description: "Return the metrics of this group instead"
           schema: { type: string }
       responses:
         '200':
@@ -988,11 +988,11 @@ paths:
       parameters:
         - name: count
           in: query
-          description: "End after so many events"
+          description: "End the stream after this many events"
           schema: { type: integer, format: int64, minimum: 1 }
       responses:
         '200':
-          description: "Events named overview; one named problem ends the stream"
+          description: "Events named overview; an event named problem ends the stream"
           content:
             text/event-stream:
               schema: { type: string }
@@ -1003,10 +1003,10 @@ paths:
     get:
       operationId: endpoints
       tags: [node]
-      summary: "Tell where this node serves gRPC"
+      summary: "Get this node's gRPC address"
       responses:
         '200':
-          description: "Its address"
+          description: "The address"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Endpoints' }
@@ -1016,7 +1016,7 @@ paths:
     get:
       operationId: describeNode
       tags: [node]
-      summary: Which node this is and how it is doing
+      summary: Get this node's identity and status
       responses:
         '200':
           description: The node
@@ -1028,15 +1028,15 @@ paths:
     get:
       operationId: health
       tags: [node]
-      summary: "Whether messages are taken and delivered, and what is wrong"
+      summary: "Check whether the node accepts and delivers messages, and list its problems"
       responses:
         '200':
-          description: They are
+          description: The node is ready
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Health' }
         '503':
-          description: They are not
+          description: The node is not ready
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Health' }
@@ -1048,7 +1048,7 @@ paths:
       summary: "Describe the cluster, as JSON or as a table"
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1059,10 +1059,10 @@ paths:
     post:
       operationId: finishUpgrade
       tags: [cluster]
-      summary: "End the upgrade to a new version: the one before can no longer take part"
+      summary: "Finish an upgrade; nodes of the previous version can then no longer join"
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1075,12 +1075,12 @@ paths:
     delete:
       operationId: removeNode
       tags: [cluster]
-      summary: "Take a node out of the cluster for good, whether it is there or lost"
+      summary: "Permanently remove a node from the cluster, whether or not it is reachable"
       parameters:
         - $ref: '#/components/parameters/nodeId'
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1094,12 +1094,12 @@ paths:
     post:
       operationId: drainNode
       tags: [cluster]
-      summary: "Have a node lead nothing, until it is resumed or started again; answers when others lead"
+      summary: "Move all leadership off a node until it is resumed or restarted; responds once other nodes lead"
       parameters:
         - $ref: '#/components/parameters/nodeId'
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1113,12 +1113,12 @@ paths:
     post:
       operationId: resumeNode
       tags: [cluster]
-      summary: Let a node lead again
+      summary: Allow a drained node to lead again
       parameters:
         - $ref: '#/components/parameters/nodeId'
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1132,7 +1132,7 @@ paths:
     put:
       operationId: transferLeader
       tags: [cluster]
-      summary: Have a node lead a shard; answers when it does
+      summary: Transfer a shard's leadership to a node; responds once the transfer is complete
       parameters:
         - $ref: '#/components/parameters/shard'
       requestBody:
@@ -1142,7 +1142,7 @@ paths:
             schema: { $ref: '#/components/schemas/NewLeader' }
       responses:
         '200':
-          description: The cluster as it is then
+          description: The current state of the cluster
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Cluster' }
@@ -1157,15 +1157,15 @@ paths:
     get:
       operationId: describeCaller
       tags: [access]
-      summary: Tell who is asking and what they may do
+      summary: Get the caller's identity and permissions
       parameters:
         - name: topic
           in: query
-          description: "Tell what is allowed with this topic, rather than with some"
+          description: "Return the permissions for this topic, instead of those for at least one topic"
           schema: { type: string }
         - name: group
           in: query
-          description: "The same for a group"
+          description: "Return the permissions for this group, instead of those for at least one group"
           schema: { type: string }
       responses:
         '200':
@@ -1179,7 +1179,7 @@ paths:
     get:
       operationId: listUsers
       tags: [access]
-      summary: List users in the order of names
+      summary: List users, sorted by name
       responses:
         '200':
           description: All users
@@ -1201,7 +1201,7 @@ paths:
             schema: { $ref: '#/components/schemas/CreateUser' }
       responses:
         '201':
-          description: They may sign in
+          description: The user was created
           content:
             application/json:
               schema: { $ref: '#/components/schemas/UserDetails' }
@@ -1217,7 +1217,7 @@ paths:
     patch:
       operationId: alterUser
       tags: [access]
-      summary: Change a password or roles; what is left out stays
+      summary: Change a password or roles; omitted members stay unchanged
       parameters:
         - { name: name, in: path, required: true, schema: { type: string }, description: The user }
       requestBody:
@@ -1227,7 +1227,7 @@ paths:
             schema: { $ref: '#/components/schemas/AlterUser' }
       responses:
         '200':
-          description: The user as they are now
+          description: The updated user
           content:
             application/json:
               schema: { $ref: '#/components/schemas/UserDetails' }
@@ -1242,12 +1242,12 @@ paths:
     delete:
       operationId: deleteUser
       tags: [access]
-      summary: Delete a user with their tokens and the rules about them
+      summary: Delete a user with their tokens and rules
       parameters:
         - { name: name, in: path, required: true, schema: { type: string }, description: The user }
       responses:
         '204':
-          description: They are gone
+          description: The user was deleted
         '400': { $ref: '#/components/responses/Invalid' }
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
@@ -1259,10 +1259,10 @@ paths:
     get:
       operationId: listRules
       tags: [access]
-      summary: List the rules that were made
+      summary: List access rules
       responses:
         '200':
-          description: All but those of the roles from the start
+          description: All rules except the built-in rules of the predefined roles
           content:
             application/json:
               schema: { $ref: '#/components/schemas/RuleList' }
@@ -1273,7 +1273,7 @@ paths:
     post:
       operationId: addRule
       tags: [access]
-      summary: Add a rule; one that is there is fine
+      summary: Add a rule; also succeeds if the rule exists
       requestBody:
         required: true
         content:
@@ -1281,7 +1281,7 @@ paths:
             schema: { $ref: '#/components/schemas/AddRule' }
       responses:
         '201':
-          description: It is in force
+          description: The change is in effect
           content:
             application/json:
               schema: { $ref: '#/components/schemas/RuleDetails' }
@@ -1297,10 +1297,10 @@ paths:
       tags: [access]
       summary: Delete a rule
       parameters:
-        - { name: id, in: path, required: true, schema: { type: string }, description: As the list has it }
+        - { name: id, in: path, required: true, schema: { type: string }, description: "The id, as returned by the list operation" }
       responses:
         '204':
-          description: It is gone
+          description: Deleted
         '400': { $ref: '#/components/responses/Invalid' }
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
@@ -1312,7 +1312,7 @@ paths:
     get:
       operationId: listQuotas
       tags: [access]
-      summary: List how much users and roles may use
+      summary: List the quotas of users and roles
       responses:
         '200':
           description: All quotas
@@ -1326,7 +1326,7 @@ paths:
     put:
       operationId: setQuota
       tags: [access]
-      summary: Set how much somebody may use, in place of what was set before
+      summary: Set or replace the quota of a user or role
       requestBody:
         required: true
         content:
@@ -1334,7 +1334,7 @@ paths:
             schema: { $ref: '#/components/schemas/Quota' }
       responses:
         '200':
-          description: It is in force
+          description: The change is in effect
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Quota' }
@@ -1347,13 +1347,13 @@ paths:
     delete:
       operationId: deleteQuota
       tags: [access]
-      summary: Let somebody send and read as much as they like
+      summary: Delete the quota of a user or role
       parameters:
-        - { name: user, in: query, schema: { type: string }, description: "This or role, and not both" }
-        - { name: role, in: query, schema: { type: string }, description: Each user who has it }
+        - { name: user, in: query, schema: { type: string }, description: "The user; specify either user or role" }
+        - { name: role, in: query, schema: { type: string }, description: The role whose quota applies to each of its users }
       responses:
         '204':
-          description: It is gone
+          description: Deleted
         '400': { $ref: '#/components/responses/Invalid' }
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
@@ -1368,7 +1368,7 @@ paths:
       summary: List tokens
       responses:
         '200':
-          description: An administrator sees all, everybody else their own
+          description: All tokens for an administrator, otherwise the caller's own
           content:
             application/json:
               schema: { $ref: '#/components/schemas/TokenList' }
@@ -1379,7 +1379,7 @@ paths:
     post:
       operationId: createToken
       tags: [access]
-      summary: Make a token for a program
+      summary: Create a token for an application
       requestBody:
         required: true
         content:
@@ -1387,7 +1387,7 @@ paths:
             schema: { $ref: '#/components/schemas/CreateToken' }
       responses:
         '201':
-          description: With its secret, which nobody can tell later
+          description: The token and its secret, which cannot be retrieved later
           content:
             application/json:
               schema: { $ref: '#/components/schemas/CreatedToken' }
@@ -1402,12 +1402,12 @@ paths:
     delete:
       operationId: deleteToken
       tags: [access]
-      summary: Take a token back
+      summary: Revoke a token
       parameters:
-        - { name: id, in: path, required: true, schema: { type: string }, description: As the list has it }
+        - { name: id, in: path, required: true, schema: { type: string }, description: "The id, as returned by the list operation" }
       responses:
         '204':
-          description: It is good for nothing any more
+          description: The token was revoked
         '400': { $ref: '#/components/responses/Invalid' }
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
@@ -1419,10 +1419,10 @@ paths:
     get:
       operationId: explainAccess
       tags: [access]
-      summary: Tell which rule lets somebody do something or keeps them from it
+      summary: Explain which rule allows or denies an operation to a user
       parameters:
-        - { name: user, in: query, schema: { type: string }, description: Who is asking where it is missing }
-        - { name: operation, in: query, required: true, schema: { $ref: '#/components/schemas/Operation' }, description: What they want to do }
+        - { name: user, in: query, schema: { type: string }, description: Defaults to the caller }
+        - { name: operation, in: query, required: true, schema: { $ref: '#/components/schemas/Operation' }, description: The operation to check }
         - { name: resource, in: query, required: true, schema: { type: string }, description: "Such as topic:orders, group:billing or cluster" }
       responses:
         '200':
@@ -1439,12 +1439,12 @@ paths:
     get:
       operationId: listAuditEvents
       tags: [access]
-      summary: List the last changes, refusals and failed sign-ins in this node's audit
+      summary: List recent changes, denied operations and failed authentications from this node's audit log
       parameters:
-        - { name: limit, in: query, schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }, description: How many at most; 0 for 100 }
+        - { name: limit, in: query, schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 0 }, description: The maximum number of events; 0 means 100 }
         - name: outcome
           in: query
-          description: "Only these, among the last 10,000 events"
+          description: "Only events with this outcome, among the last 10,000"
           schema: { type: string, enum: [done, refused, failed] }
       responses:
         '200':
@@ -1460,7 +1460,7 @@ paths:
     get:
       operationId: metrics
       tags: [metrics]
-      summary: "All metrics, as OpenMetrics where Accept prefers it, else as Prometheus text"
+      summary: "All metrics, as OpenMetrics if Accept prefers it, otherwise as Prometheus text"
       responses:
         '200':
           description: The metrics
@@ -1494,68 +1494,68 @@ components:
       name: topic
       in: path
       required: true
-      description: Its name
+      description: The name
       schema: { type: string }
     partition:
       name: partition
       in: path
       required: true
-      description: "Its number, from 0 on"
+      description: "The number, counted from 0"
       schema: { type: integer, format: int32 }
     offset:
       name: offset
       in: path
       required: true
-      description: That of the message
+      description: Identifies the message
       schema: { type: integer, format: int64 }
     group:
       name: group
       in: path
       required: true
-      description: Its name
+      description: The name
       schema: { type: string }
     nodeId:
       name: nodeId
       in: path
       required: true
-      description: Its name
+      description: The name
       schema: { type: string }
     shard:
       name: shard
       in: path
       required: true
-      description: Its name
+      description: The name
       schema: { type: string }
     name:
       name: name
       in: path
       required: true
-      description: That of the topic
+      description: The topic name
       schema: { type: string }
     partOfName:
       name: search
       in: query
-      description: "Only names with this text, in any case"
+      description: "Only names that contain this text, ignoring case"
       schema: { type: string }
     order:
       name: order
       in: query
-      description: "Where it is missing, asc for names and desc for figures"
+      description: "Defaults to asc for names and desc for numbers"
       schema: { type: string, enum: [asc, desc] }
     cause:
       name: cause
       in: query
-      description: "Only those that have failed so"
+      description: "Only messages with this failure cause"
       schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired] }
     reason:
       name: reason
       in: query
-      description: "Only those with exactly this reason; empty for those without one"
+      description: "Only messages with exactly this reason; empty for those without one"
       schema: { type: string }
     onlyPartition:
       name: partition
       in: query
-      description: "All where it is missing"
+      description: "Defaults to all partitions"
       schema: { type: integer, format: int32 }
     key:
       name: key
@@ -1565,57 +1565,57 @@ components:
     text:
       name: text
       in: query
-      description: "Only messages with this text in payload, key or a header, in any case"
+      description: "Only messages with this text in the payload, key or a header, ignoring case"
       schema: { type: string }
     filter:
       name: filter
       in: query
-      description: "Only messages of which this selector is true"
+      description: "Only messages that match this selector"
       schema: { type: string }
     cursor:
       name: cursor
       in: query
-      description: "That of the answer before"
+      description: "The cursor from the previous response"
       schema: { type: string }
     foundMax:
       name: max
       in: query
-      description: "Messages at the most"
+      description: "The maximum number of messages"
       schema: { type: integer, format: int32, minimum: 1, maximum: 1000, default: 50 }
     truncate:
       name: truncate
       in: query
-      description: "Cuts the answer's payloads to so many bytes"
+      description: "Truncate the returned payloads to this many bytes"
       schema: { type: integer, format: int32, minimum: 0, maximum: 2147483647 }
     prefix:
       name: prefix
       in: query
-      description: Only names that begin with this
+      description: Only names with this prefix
       schema: { type: string }
     pageSize:
       name: pageSize
       in: query
-      description: "Items at the most; 0 means 1000, which is also the most"
+      description: "The maximum number of items, up to 1000; 0 means 1000"
       schema: { type: integer, format: int32, default: 0 }
     pageToken:
       name: pageToken
       in: query
-      description: The nextPageToken of the page before
+      description: The nextPageToken of the previous page
       schema: { type: string }
     state:
       name: state
       in: query
-      description: Of the messages
+      description: The state of the messages
       schema: { type: string, enum: [leased, delayed, blocked, parked, dead], default: dead }
     search:
       name: search
       in: query
-      description: "Only those with this text in payload, key, a header or the reason"
+      description: "Only messages with this text in the payload, key, a header or the reason"
       schema: { type: string }
     encoding:
       name: encoding
       in: query
-      description: Of keys and payloads in the answer
+      description: The encoding of keys and payloads in the response
       schema: { $ref: '#/components/schemas/Encoding' }
   responses:
     Problem:
@@ -1624,7 +1624,7 @@ components:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     Invalid:
-      description: "Something in the request is wrong, and nothing was changed"
+      description: "The request is invalid, and nothing was changed"
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
@@ -1634,46 +1634,46 @@ components:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     Denied:
-      description: No rule allows it, or one denies it
+      description: No rule allows the operation, or a rule denies it
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     NotFound:
-      description: There is no such thing
+      description: The resource does not exist
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     Conflict:
-      description: It cannot be done as things are
+      description: The request conflicts with the current state
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     TooLarge:
-      description: The message or the body is beyond its limit
+      description: The message or the body exceeds its size limit
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     OutOfRange:
-      description: No such offset
+      description: The offset is out of range
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     Busy:
-      description: "Too much of something; try again later, or raise the limit that is named"
+      description: "A limit was reached; retry later, or raise the limit that the error names"
       headers:
         Retry-After: { description: In seconds, schema: { type: integer } }
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     Unavailable:
-      description: "This node cannot do it at the moment, and nothing was changed"
+      description: "This node is temporarily unable to serve the request, and nothing was changed"
       headers:
         Retry-After: { description: In seconds, schema: { type: integer } }
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
     OutcomeUnknown:
-      description: It may have been done or not
+      description: The request may or may not have taken effect
       content:
         application/problem+json:
           schema: { $ref: '#/components/schemas/Problem' }
@@ -1699,28 +1699,28 @@ components:
     Durability: { type: string, enum: [WRITTEN, FSYNCED, REPLICATED] }
     TopicSettings:
       type: object
-      description: "What a topic sets for itself; what is missing follows the broker's configuration"
+      description: "A topic's settings; omitted members default to the broker's configuration"
       additionalProperties: false
       properties:
-        retention: { type: string, description: "A time span such as 7d, or forever" }
-        retentionBytes: { type: integer, format: int64, minimum: 0, description: For each partition; 0 for no limit }
-        messageBytesMax: { type: integer, format: int32, minimum: 1, description: "Key, payload and headers together" }
-        validateCompressed: { type: boolean, description: Whether a compressed batch is restored and looked into before it is stored }
-        ttl: { type: string, description: "For how long a message is delivered: a time span, or forever" }
-        keepUnsettled: { type: boolean, description: "Whether retention waits for what a queue group has not settled" }
+        retention: { type: string, description: "A duration such as 7d, or forever" }
+        retentionBytes: { type: integer, format: int64, minimum: 0, description: Per partition; 0 for no limit }
+        messageBytesMax: { type: integer, format: int32, minimum: 1, description: "The maximum total size of key, payload and headers" }
+        validateCompressed: { type: boolean, description: Whether a compressed batch is decompressed and validated before it is stored }
+        ttl: { type: string, description: "How long a message remains deliverable: a duration, or forever" }
+        keepUnsettled: { type: boolean, description: "Whether retention keeps messages that a queue group has not settled" }
     CreateTopic:
       type: object
       required: [name]
       additionalProperties: false
       properties:
         name: { type: string }
-        partitions: { type: integer, format: int32, minimum: 0, description: 1 where it is missing or 0 }
+        partitions: { type: integer, format: int32, minimum: 0, description: 1 if omitted or 0 }
         config: { $ref: '#/components/schemas/TopicSettings' }
     AlterTopic:
       type: object
       additionalProperties: false
       properties:
-        partitions: { type: integer, format: int32, minimum: 0, description: As many as there are where it is missing or 0 }
+        partitions: { type: integer, format: int32, minimum: 0, description: Unchanged if omitted or 0 }
         config: { $ref: '#/components/schemas/TopicSettings' }
     TopicSummary:
       type: object
@@ -1733,23 +1733,23 @@ components:
         scheduled: { type: integer, format: int64 }
         publishedPerSecond: { type: number, format: double }
         deliveredPerSecond: { type: number, format: double }
-        groups: { type: integer, format: int32, description: "That read it" }
-        lag: { type: integer, format: int64, description: "Of all its groups" }
-        dead: { type: integer, format: int64, description: "In all its groups" }
+        groups: { type: integer, format: int32, description: "The number of groups that read the topic" }
+        lag: { type: integer, format: int64, description: "The total lag of the topic's groups" }
+        dead: { type: integer, format: int64, description: "The total number of dead messages in the topic's groups" }
     TopicList:
       type: object
       required: [topics]
       properties:
         topics: { type: array, items: { $ref: '#/components/schemas/TopicSummary' } }
-        nextPageToken: { type: string, description: Missing on the last page }
-        total: { type: integer, format: int32, description: "On all pages" }
+        nextPageToken: { type: string, description: Absent on the last page }
+        total: { type: integer, format: int32, description: "The number of items on all pages" }
     TopicPartition:
       type: object
       required: [partition, startOffset, endOffset, bytes]
       properties:
         partition: { type: integer, format: int32 }
-        startOffset: { type: integer, format: int64, description: The oldest that is kept }
-        endOffset: { type: integer, format: int64, description: That of the next message }
+        startOffset: { type: integer, format: int64, description: The oldest retained offset }
+        endOffset: { type: integer, format: int64, description: The offset that the next message will get }
         bytes: { type: integer, format: int64 }
     TopicDetails:
       type: object
@@ -1770,29 +1770,29 @@ components:
       required: [name, line]
       properties:
         name: { type: string }
-        line: { type: integer, format: int32, description: In the file of keys as the answering node read it at its start }
+        line: { type: integer, format: int32, description: "The line in the key file, as the responding node read it at startup" }
     ShreddedTopic:
       type: object
       required: [topic, masterKey, destroy, complete]
       properties:
         topic: { type: string }
         masterKey: { type: string, description: The name of the master key that is in use now }
-        destroy: { type: array, items: { $ref: '#/components/schemas/RetiredKey' }, description: They open older copies of the topic }
-        complete: { type: boolean, description: Whether no other topic needs the keys to destroy any more }
+        destroy: { type: array, items: { $ref: '#/components/schemas/RetiredKey' }, description: The keys that can decrypt older copies of the topic }
+        complete: { type: boolean, description: True if no other topic still needs the keys listed in destroy }
     PublishMessage:
       type: object
       additionalProperties: false
       properties:
         encoding: { $ref: '#/components/schemas/Encoding' }
         key: { type: string, description: Messages with equal keys go to the same partition }
-        payload: { type: string, description: May be missing where there is a key or a header }
+        payload: { type: string, description: May be omitted if there is a key or a header }
         headers: { type: object, additionalProperties: { type: string } }
-        partition: { type: integer, format: int32, description: "Where it is missing, the key decides, or each partition takes its turn" }
+        partition: { type: integer, format: int32, description: "By default chosen by key, or round-robin without a key" }
         durability: { $ref: '#/components/schemas/Durability' }
-        deadLetter: { type: boolean, description: "Publish to the topic's dead letters instead" }
-        delay: { type: string, description: "It joins the topic after this time span, up to 366d" }
-        deliverAt: { type: string, format: date-time, description: "In the place of delay; a time that has passed means at once" }
-        ttl: { type: string, description: "For how long it is delivered once it has joined the topic" }
+        deadLetter: { type: boolean, description: "Publish to the dead-letter topic instead" }
+        delay: { type: string, description: "Append the message to the topic after this duration, up to 366d" }
+        deliverAt: { type: string, format: date-time, description: "An alternative to delay; a time in the past means immediately" }
+        ttl: { type: string, description: "How long the message remains deliverable after it is appended to the topic" }
     Acknowledged:
       type: object
       required: [topic, partition, timestamp, durability]
@@ -1803,7 +1803,7 @@ components:
         offset: { type: integer, format: int64 }
         timestamp: { type: string, format: date-time }
         durability: { $ref: '#/components/schemas/Durability' }
-        scheduleId: { type: string, description: "Of a message that is not due yet, in the place of messageId and offset" }
+        scheduleId: { type: string, description: "Replaces messageId and offset for a scheduled message" }
     FetchedMessage:
       type: object
       required: [offset, messageId, timestamp, payload, headers]
@@ -1829,8 +1829,8 @@ components:
       properties:
         groups: { type: array, items: { type: string } }
         nextPageToken: { type: string }
-        summaries: { type: array, items: { $ref: '#/components/schemas/GroupSummary' }, description: "In the order of groups" }
-        total: { type: integer, format: int32, description: "On all pages" }
+        summaries: { type: array, items: { $ref: '#/components/schemas/GroupSummary' }, description: "In the same order as groups" }
+        total: { type: integer, format: int32, description: "The number of items on all pages" }
     GroupMember:
       type: object
       required: [consumerId, client, topic, joinedAt, partitions]
@@ -1846,12 +1846,12 @@ components:
       properties:
         topic: { type: string }
         partition: { type: integer, format: int32 }
-        committedOffset: { type: integer, format: int64, description: The next one that the group will read; missing where nothing is committed }
+        committedOffset: { type: integer, format: int64, description: The next offset that the group will read; absent if nothing is committed }
         metadata: { type: string }
         committedAt: { type: string, format: date-time }
         endOffset: { type: integer, format: int64 }
         lag: { type: integer, format: int64 }
-        consumerId: { type: string, description: The member that reads it }
+        consumerId: { type: string, description: The member that the partition is assigned to }
         position: { type: integer, format: int64, description: The next offset that this member will be sent }
         lagSeconds: { type: number, format: double, description: "The age of the oldest message that is not committed or settled" }
         trend: { $ref: '#/components/schemas/Trend' }
@@ -1863,11 +1863,11 @@ components:
         members: { type: array, items: { $ref: '#/components/schemas/GroupMember' } }
         partitions: { type: array, items: { $ref: '#/components/schemas/PartitionProgress' } }
         lag: { type: integer, format: int64 }
-        problems: { type: array, description: "What keeps the group from going on, and what helps", items: { type: string } }
+        problems: { type: array, description: "The conditions that block the group, with their remedies", items: { type: string } }
         ackMode: { type: string, description: "How the group reads its topics: LOG or QUEUE" }
-        createdAt: { type: string, format: date-time, description: When its first member came; missing where it has nothing but offsets }
+        createdAt: { type: string, format: date-time, description: When the first member joined; absent if the group has only offsets }
         settings: { $ref: '#/components/schemas/GroupConfig' }
-        topics: { type: array, items: { $ref: '#/components/schemas/QueueTopic' }, description: "Of a queue group, one for each of its topics" }
+        topics: { type: array, items: { $ref: '#/components/schemas/QueueTopic' }, description: "For a queue group, the statistics of each topic" }
         state: { $ref: '#/components/schemas/GroupState' }
         lagSeconds: { type: number, format: double, description: "The age of the oldest message that is not committed or settled" }
         trend: { $ref: '#/components/schemas/Trend' }
@@ -1876,15 +1876,15 @@ components:
       type: object
       additionalProperties: false
       properties:
-        ackMode: { type: string, enum: [LOG, QUEUE], description: "A log group without members can become a queue group; there is no way back" }
-        filter: { type: string, description: "A message selector of Jakarta Messaging; empty for all messages" }
-        lease: { type: string, description: "100ms to 12h; 30s at first. This and what follows is for queue groups" }
-        prefetch: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Unsettled messages that a Subscribe holds; 10 at first" }
-        maxAttempts: { type: integer, format: int32, minimum: 1, maximum: 10000, description: "5 at first" }
-        backoff: { type: string, description: "After the first nack without a delay, doubled after each further one; 1s at first" }
-        backoffMax: { type: string, description: "5m at first" }
+        ackMode: { type: string, enum: [LOG, QUEUE], description: "A log group without members can become a queue group; this cannot be undone" }
+        filter: { type: string, description: "A Jakarta Messaging message selector; empty for all messages" }
+        lease: { type: string, description: "100ms to 12h; initially 30s. This and the following settings apply to queue groups" }
+        prefetch: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "The maximum number of unsettled messages per Subscribe call; initially 10" }
+        maxAttempts: { type: integer, format: int32, minimum: 1, maximum: 10000, description: "Initially 5" }
+        backoff: { type: string, description: "The retry delay after the first nack that specifies none, doubled after each further nack; initially 1s" }
+        backoffMax: { type: string, description: "Initially 5m" }
         afterLastAttempt: { type: string, enum: [dead_letter, park_key] }
-        brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "A partition pauses where more percent of its recent keys have failed for good; 80 at first" }
+        brakePercent: { type: integer, format: int32, minimum: 1, maximum: 100, description: "The circuit breaker pauses a partition if more than this percentage of its recent keys have failed permanently; initially 80" }
         topics: { type: array, nullable: true, items: { type: string }, description: "Only in a request: up to 1000 topics that the group reads from now on, beginning at their oldest messages" }
     QueueTopic:
       type: object
@@ -1894,32 +1894,32 @@ components:
         ready: { type: integer, format: int64 }
         leased: { type: integer, format: int64 }
         delayed: { type: integer, format: int64 }
-        blocked: { type: integer, format: int64, description: "Behind an earlier message of their key" }
+        blocked: { type: integer, format: int64, description: "Messages that wait for an earlier message with the same key" }
         parked: { type: integer, format: int64 }
         dead: { type: integer, format: int64 }
-        oldestAge: { type: string, description: "Of the oldest that is neither done nor dead, such as 1500ms" }
-        acknowledged: { type: integer, format: int64, description: "This and the next three count from the group's beginning" }
+        oldestAge: { type: string, description: "The age of the oldest message that is neither done nor dead, such as 1500ms" }
+        acknowledged: { type: integer, format: int64, description: "Counted since the group was created, like filtered, expired and removed" }
         filtered: { type: integer, format: int64 }
         expired: { type: integer, format: int64 }
-        removed: { type: integer, format: int64, description: "Taken by retention before they were delivered" }
-        stateBytes: { type: integer, format: int64, description: "Of each node's heap" }
+        removed: { type: integer, format: int64, description: "Messages that retention deleted before they were delivered" }
+        stateBytes: { type: integer, format: int64, description: "The heap memory that the queue's state uses on each node" }
         redrive: { $ref: '#/components/schemas/RedriveJob' }
     DeliveryState: { type: string, enum: [ready, leased, delayed, blocked, parked, dead, done, filtered, expired, skipped, removed] }
     Receive:
       type: object
       additionalProperties: false
       properties:
-        max: { type: integer, format: int32, minimum: 1, maximum: 1000, description: "1 where it is missing" }
-        wait: { type: string, description: "For the first message, up to 30s; 0s where it is missing" }
-        lease: { type: string, description: "100ms to 12h; the group's where it is missing" }
+        max: { type: integer, format: int32, minimum: 1, maximum: 1000, description: "Defaults to 1" }
+        wait: { type: string, description: "How long to wait for the first message, up to 30s; defaults to 0s" }
+        lease: { type: string, description: "100ms to 12h; defaults to the group's setting" }
         encoding: { $ref: '#/components/schemas/Encoding' }
-        consumerId: { type: string, description: "Who holds the messages, for explanations" }
+        consumerId: { type: string, description: "Identifies the worker in explanations" }
     ReceivedMessage:
       type: object
       required: [token, attempt, partition, offset, messageId, timestamp, payload, headers]
       properties:
-        token: { type: string, description: "Settles the message" }
-        attempt: { type: integer, format: int32, description: "1 for the first" }
+        token: { type: string, description: "The lease token, which is needed to settle the message" }
+        attempt: { type: integer, format: int32, description: "1 for the first attempt" }
         partition: { type: integer, format: int32 }
         offset: { type: integer, format: int64 }
         messageId: { type: string }
@@ -1932,7 +1932,7 @@ components:
       required: [messages, lease]
       properties:
         messages: { type: array, items: { $ref: '#/components/schemas/ReceivedMessage' } }
-        lease: { type: string, description: "For how long they are leased" }
+        lease: { type: string, description: "The duration of the leases" }
     WorkResult:
       type: object
       required: [token, action]
@@ -1940,8 +1940,8 @@ components:
       properties:
         token: { type: string }
         action: { type: string, enum: [ack, release, nack, reject, renew, park] }
-        delay: { type: string, description: "Of nack, in the place of the backoff; of renew, in the place of the lease" }
-        reason: { type: string, description: "For people; 1000 characters are kept" }
+        delay: { type: string, description: "Overrides the backoff for nack, or the lease duration for renew" }
+        reason: { type: string, description: "A human-readable reason, truncated to 1000 characters" }
     Settle:
       type: object
       required: [results]
@@ -1953,7 +1953,7 @@ components:
       required: [token, ok]
       properties:
         token: { type: string }
-        ok: { type: boolean, description: "With state where it is true, else with error" }
+        ok: { type: boolean, description: "If true, state is present; otherwise error is present" }
         state: { $ref: '#/components/schemas/DeliveryState' }
         error: { $ref: '#/components/schemas/Problem' }
     Settled:
@@ -1966,21 +1966,21 @@ components:
       required: [offset]
       additionalProperties: false
       properties:
-        partition: { type: integer, format: int32, description: "0 where it is missing" }
+        partition: { type: integer, format: int32, description: "Defaults to 0" }
         offset: { type: integer, format: int64 }
     Explained:
       type: object
       required: [state, text, attempts]
       properties:
         state: { $ref: '#/components/schemas/DeliveryState' }
-        text: { type: string, description: "All of it in words, with what helps" }
-        attempts: { type: integer, format: int32, description: "Those that have failed" }
-        consumerId: { type: string, description: "Who holds it" }
-        until: { type: string, format: date-time, description: "The end of its lease or delay" }
-        since: { type: string, format: date-time, description: "When it died or was parked" }
-        behindOffset: { type: integer, format: int64, description: "The message of its key that it waits for" }
-        cause: { type: string, description: "Why it has failed for good, such as rejected" }
-        reason: { type: string, description: "What its consumer has said" }
+        text: { type: string, description: "The explanation in human-readable form, with any remedy" }
+        attempts: { type: integer, format: int32, description: "The number of failed attempts" }
+        consumerId: { type: string, description: "The worker that holds the lease" }
+        until: { type: string, format: date-time, description: "When the lease or delay ends" }
+        since: { type: string, format: date-time, description: "When the message was dead-lettered or parked" }
+        behindOffset: { type: integer, format: int64, description: "The offset of the message with the same key that blocks this one" }
+        cause: { type: string, description: "Why the message failed permanently, such as rejected" }
+        reason: { type: string, description: "The reason that the consumer gave" }
         deadLetter: { $ref: '#/components/schemas/Place' }
     Content:
       type: object
@@ -2007,14 +2007,14 @@ components:
       required: [messages]
       properties:
         messages: { type: array, items: { $ref: '#/components/schemas/QueuedMessage' } }
-        nextPageToken: { type: string, description: "Missing on the last page; an empty page of a search may have one" }
+        nextPageToken: { type: string, description: "Absent on the last page; an empty page of a search may still have a token" }
     EditMessage:
       type: object
       additionalProperties: false
       properties:
-        payload: { type: string, description: "Stays where it is missing" }
-        headers: { type: object, additionalProperties: { type: string }, description: "In the place of those of the same names" }
-        removeHeaders: { type: array, nullable: true, items: { type: string }, description: "Names of headers that go, before headers are set" }
+        payload: { type: string, description: "Unchanged if omitted" }
+        headers: { type: object, additionalProperties: { type: string }, description: "Headers to set; they replace headers with the same names" }
+        removeHeaders: { type: array, nullable: true, items: { type: string }, description: "The names of headers to remove; applied before headers are set" }
         encoding: { $ref: '#/components/schemas/Encoding' }
     Selection:
       type: object
@@ -2026,15 +2026,15 @@ components:
       type: object
       required: [changed]
       properties:
-        changed: { type: integer, format: int32, description: "Those in another state are left as they are" }
+        changed: { type: integer, format: int32, description: "The number of messages changed; messages in other states are ignored" }
     Redrive:
       type: object
       additionalProperties: false
       properties:
-        action: { type: string, enum: [start, stop, resume, cancel, show], description: "start where it is missing" }
-        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Of start, 1 to 1000; all that are dead or parked now where it is missing" }
-        perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "Of start, for all partitions together; 1000 where it is missing" }
-        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only dead messages that have failed so" }
+        action: { type: string, enum: [start, stop, resume, cancel, show], description: "Defaults to start" }
+        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "For start, 1 to 1000 messages; defaults to all that are currently dead or parked" }
+        perSecond: { type: integer, format: int32, minimum: 1, maximum: 100000, description: "For start, the total rate across all partitions; defaults to 1000" }
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only dead messages with this failure cause" }
         reason: { type: string, description: "Only dead messages with exactly this reason; empty for those without one" }
     RedriveJob:
       type: object
@@ -2054,9 +2054,9 @@ components:
       additionalProperties: false
       properties:
         topic: { type: string }
-        partition: { type: integer, format: int32, description: 0 where it is missing }
-        offset: { type: integer, format: int64, description: The next one that the group will read }
-        metadata: { type: string, description: A note that comes back with the offset }
+        partition: { type: integer, format: int32, description: Defaults to 0 }
+        offset: { type: integer, format: int64, description: The next offset that the group will read }
+        metadata: { type: string, description: A note that is stored and returned with the offset }
     CommittedOffset:
       type: object
       required: [committedOffset]
@@ -2064,25 +2064,25 @@ components:
         committedOffset: { type: integer, format: int64 }
     SeekGroup:
       type: object
-      description: "Where a group is to go on; topic or allTopics, and one of to, offset and time"
+      description: "A seek request; requires topic or allTopics, and exactly one of to, offset and time"
       additionalProperties: false
       properties:
         topic: { type: string }
-        partition: { type: integer, format: int32, description: All where it is missing }
+        partition: { type: integer, format: int32, description: Defaults to all partitions }
         to: { type: string, enum: [earliest, latest] }
-        offset: { type: integer, format: int64, description: "One that is kept, or the next one to come" }
-        time: { type: string, format: date-time, description: The first message that was taken then or later }
-        dryRun: { type: boolean, description: Only tell what would be done }
-        allTopics: { type: boolean, description: "In the place of topic, all that the group reads; with to or time" }
+        offset: { type: integer, format: int64, description: "A retained offset, or the end offset" }
+        time: { type: string, format: date-time, description: Seek to the first message appended at or after this time }
+        dryRun: { type: boolean, description: Report the result without changing anything }
+        allTopics: { type: boolean, description: "Seek in all of the group's topics instead of one; requires to or time" }
     SoughtPartition:
       type: object
       required: [partition, offset]
       properties:
         partition: { type: integer, format: int32 }
-        offsetBefore: { type: integer, format: int64, description: Missing where nothing was committed }
+        offsetBefore: { type: integer, format: int64, description: Absent if nothing was committed }
         offset: { type: integer, format: int64 }
         topic: { type: string }
-        endOffset: { type: integer, format: int64, description: "The offset that the next message gets" }
+        endOffset: { type: integer, format: int64, description: "The offset that the next message will get" }
     SoughtGroup:
       type: object
       required: [partitions]
@@ -2097,7 +2097,7 @@ components:
         problems: { type: array, items: { type: string } }
     Recovery:
       type: object
-      description: What the last start had to make up for
+      description: Statistics of the journal replay at the last start
       required: [commands, bytes, milliseconds]
       properties:
         commands: { type: integer, format: int64 }
@@ -2112,7 +2112,7 @@ components:
         heap: { type: boolean, description: False for direct memory }
         limitBytes: { type: integer, format: int64 }
         usedBytes: { type: integer, format: int64 }
-        refusals: { type: integer, format: int64, description: "Since the node's start" }
+        refusals: { type: integer, format: int64, description: "The number of rejections since the node started" }
     Node:
       type: object
       required: [nodeId, version, dataDirectory, recovery, checkpointAgeSeconds, replayableJournalBytes, usableDiskBytes, subscriptions, memory, health, warnings]
@@ -2127,7 +2127,7 @@ components:
         subscriptions: { type: integer, format: int32 }
         memory: { type: array, items: { $ref: '#/components/schemas/MemoryShare' } }
         health: { $ref: '#/components/schemas/Health' }
-        warnings: { type: array, description: "What is no problem today and may become one, such as a node that is open to strangers", items: { type: string } }
+        warnings: { type: array, description: "Conditions that may become problems, such as a node that allows unauthenticated access", items: { type: string } }
     ClusterNode:
       type: object
       required: [nodeId, present, draining, problems]
@@ -2139,8 +2139,8 @@ components:
         draining: { type: boolean }
         version: { type: string }
         usableDiskBytes: { type: integer, format: int64 }
-        subscriptions: { type: integer, format: int32, description: Consumers that it serves }
-        deliveredPerSecond: { type: integer, format: int64, description: "Messages that it sends them, lately" }
+        subscriptions: { type: integer, format: int32, description: The number of consumers that the node serves }
+        deliveredPerSecond: { type: integer, format: int64, description: "The recent rate of messages that the node sends to consumers" }
         problems: { type: array, items: { type: string } }
     Replica:
       type: object
@@ -2161,10 +2161,10 @@ components:
       type: object
       required: [featureLevel, featureLevelKnown, nodes, shards]
       properties:
-        clusterId: { type: string, description: Missing where the node belongs to none }
+        clusterId: { type: string, description: Absent if the node is not part of a cluster }
         coordinator: { type: string }
-        featureLevel: { type: integer, format: int32, description: What all nodes keep to }
-        featureLevelKnown: { type: integer, format: int32, description: Greater than that until an upgrade has ended }
+        featureLevel: { type: integer, format: int32, description: The feature level that all nodes use }
+        featureLevelKnown: { type: integer, format: int32, description: The highest level that the responding node supports; exceeds featureLevel until an upgrade is finished }
         nodes: { type: array, items: { $ref: '#/components/schemas/ClusterNode' } }
         shards: { type: array, items: { $ref: '#/components/schemas/Shard' } }
     NewLeader:
@@ -2178,7 +2178,7 @@ components:
       type: object
       required: [roles]
       properties:
-        name: { type: string, description: Missing for somebody who has not signed in }
+        name: { type: string, description: Absent for an anonymous caller }
         roles: { type: array, items: { type: string } }
         signIn: { type: string, enum: ['off', optional, required] }
         may: { $ref: '#/components/schemas/Rights' }
@@ -2188,7 +2188,7 @@ components:
       additionalProperties: false
       properties:
         name: { type: string }
-        password: { type: string, format: password, description: Missing for one who comes with a certificate or a token alone }
+        password: { type: string, format: password, description: Omit for a user who authenticates only with a certificate or a token }
         roles: { type: array, items: { type: string } }
     AlterUser:
       type: object
@@ -2214,10 +2214,10 @@ components:
       additionalProperties: false
       properties:
         effect: { type: string, enum: [allow, deny], default: allow }
-        user: { type: string, description: "This or role, and not both" }
+        user: { type: string, description: "The user; specify either user or role" }
         role: { type: string }
-        operations: { type: array, description: "all, or some of those of the resource", items: { type: string } }
-        resource: { type: string, description: "topic:NAME, group:NAME or cluster; a NAME may end with a star, and %u in it is the user's own" }
+        operations: { type: array, description: "all, or a list of operations that apply to the resource", items: { type: string } }
+        resource: { type: string, description: "topic:NAME, group:NAME or cluster; NAME may end with an asterisk, and %u stands for the user's name" }
     RuleDetails:
       type: object
       required: [id, effect, operations, resource, rule]
@@ -2228,7 +2228,7 @@ components:
         role: { type: string }
         operations: { type: array, items: { $ref: '#/components/schemas/Operation' } }
         resource: { type: string }
-        rule: { type: string, description: As people read it }
+        rule: { type: string, description: The rule in human-readable form }
     RuleList:
       type: object
       required: [rules]
@@ -2236,15 +2236,15 @@ components:
         rules: { type: array, items: { $ref: '#/components/schemas/RuleDetails' } }
     Quota:
       type: object
-      description: "A user's own, or else the most generous of their roles'. What is missing has no bound"
+      description: "A user's own quota applies, otherwise the most generous quota of their roles. An omitted member means no limit"
       additionalProperties: false
       properties:
-        user: { type: string, description: "This or role, and not both" }
-        role: { type: string, description: Each user who has it }
-        publishBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
-        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Each second at each node }
-        publishMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
-        consumeMessages: { type: integer, format: int64, minimum: 1, description: Each second at each node }
+        user: { type: string, description: "The user; specify either user or role" }
+        role: { type: string, description: The role whose quota applies to each of its users }
+        publishBytes: { type: integer, format: int64, minimum: 1024, description: Per second and node }
+        consumeBytes: { type: integer, format: int64, minimum: 1024, description: Per second and node }
+        publishMessages: { type: integer, format: int64, minimum: 1, description: Per second and node }
+        consumeMessages: { type: integer, format: int64, minimum: 1, description: Per second and node }
         connections: { type: integer, format: int64, minimum: 1, description: Open gRPC connections to each node }
         topics: { type: integer, format: int64, minimum: 0, description: Topics that the user has created and that still exist }
     QuotaList:
@@ -2258,9 +2258,9 @@ components:
       additionalProperties: false
       properties:
         label: { type: string }
-        owner: { type: string, description: Who is asking where it is missing }
-        expiresIn: { type: string, example: 90d, description: Without an end where it is missing }
-        limits: { type: array, description: "What it is good for, such as publish topic:orders; all that its owner may do where it is missing", items: { type: string } }
+        owner: { type: string, description: Defaults to the caller }
+        expiresIn: { type: string, example: 90d, description: By default the token never expires }
+        limits: { type: array, description: "The token's scope, such as publish topic:orders; defaults to all of the owner's permissions", items: { type: string } }
     TokenDetails:
       type: object
       required: [id, owner, label, createdAt, limits]
@@ -2280,20 +2280,20 @@ components:
       type: object
       required: [secret, token]
       properties:
-        secret: { type: string, description: To be sent as a bearer token; shown this once }
+        secret: { type: string, description: Send this as a bearer token; it is returned only once }
         token: { $ref: '#/components/schemas/TokenDetails' }
     Explanation:
       type: object
       required: [allowed]
       properties:
         allowed: { type: boolean }
-        rule: { type: string, description: That decides; missing where none is about it }
+        rule: { type: string, description: The deciding rule; absent if no rule applies }
     AuditEvent:
       type: object
       required: [time, user, address, action, object, outcome, detail]
       properties:
         time: { type: string, format: date-time }
-        user: { type: string, description: Empty for somebody who has not signed in }
+        user: { type: string, description: Empty for an anonymous caller }
         address: { type: string }
         action: { type: string }
         object: { type: string }
@@ -2319,7 +2319,7 @@ components:
         deliveredPerSecond: { type: number, format: double }
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
     GroupState: { type: string, enum: [stuck, active, waiting, idle] }
-    Trend: { type: string, enum: [rising, steady, falling], description: Of the lag in messages over the last minute }
+    Trend: { type: string, enum: [rising, steady, falling], description: "The trend of the lag, in messages, over the last minute" }
     GroupSummary:
       type: object
       required: [name, ackMode, state, members, topics, lag, lagSeconds, trend, consumedPerSecond, leased, delayed, parked, dead]
@@ -2342,15 +2342,15 @@ components:
       required: [cluster, topic, group]
       properties:
         cluster: { type: array, items: { $ref: '#/components/schemas/Operation' } }
-        topic: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "With the topic that was named, or else with some" }
-        group: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "With the group that was named, or else with some" }
+        topic: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "The operations allowed on the requested topic, or on at least one topic if none was requested" }
+        group: { type: array, items: { $ref: '#/components/schemas/Operation' }, description: "The operations allowed on the requested group, or on at least one group if none was requested" }
     Endpoints:
       type: object
       required: [nodeId, version, grpcTls]
       properties:
         nodeId: { type: string }
         version: { type: string }
-        grpc: { type: string, description: "Host and port; missing while the node starts" }
+        grpc: { type: string, description: "Host and port; absent while the node is starting" }
         grpcTls: { type: boolean }
     FoundMessage:
       type: object
@@ -2363,22 +2363,22 @@ components:
         key: { type: string }
         payload: { type: string }
         headers: { type: object, additionalProperties: { type: string } }
-        payloadBytes: { type: integer, format: int32, description: "Of the whole payload" }
+        payloadBytes: { type: integer, format: int32, description: "The size of the payload before truncation" }
         truncated: { type: boolean }
     FoundMessages:
       type: object
       required: [messages, scanned, remaining]
       properties:
         messages: { type: array, items: { $ref: '#/components/schemas/FoundMessage' } }
-        scanned: { type: integer, format: int64, description: "Messages that this request has looked at" }
-        remaining: { type: integer, format: int64, description: "Messages that have yet to be looked at" }
-        unsearched: { type: integer, format: int64, description: "Of a tail that was cut short before it had found last messages: the older ones that it has not looked at. A search does" }
-        cursor: { type: string, description: "Missing at the end of a search" }
+        scanned: { type: integer, format: int64, description: "The number of messages that this request scanned" }
+        remaining: { type: integer, format: int64, description: "The number of messages left to scan" }
+        unsearched: { type: integer, format: int64, description: "The number of older messages left unscanned if a tail stopped before finding as many as last requested; use a search to scan them" }
+        cursor: { type: string, description: "Absent at the end of a search" }
     FailureReason:
       type: object
       required: [reason, count, firstAt, lastAt]
       properties:
-        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Missing where the consumer has parked them" }
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Absent if the consumer parked the messages" }
         reason: { type: string }
         count: { type: integer, format: int64 }
         firstAt: { type: string, format: date-time }
@@ -2389,17 +2389,17 @@ components:
       properties:
         reasons: { type: array, items: { $ref: '#/components/schemas/FailureReason' } }
         total: { type: integer, format: int64 }
-        other: { type: integer, format: int64, description: "Messages that are in no row" }
+        other: { type: integer, format: int64, description: "The number of messages that reasons does not cover" }
     Discard:
       type: object
       additionalProperties: false
       properties:
-        state: { type: string, enum: [dead, parked], description: "dead where it is missing; a message in another state is never given up" }
-        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Only among these, 1 to 1000" }
-        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only messages that have failed so" }
+        state: { type: string, enum: [dead, parked], description: "Defaults to dead; a message in another state is never discarded" }
+        messages: { type: array, nullable: true, items: { $ref: '#/components/schemas/Place' }, description: "Restricts the operation to these messages, 1 to 1000" }
+        cause: { type: string, enum: [rejected, attempts_exhausted, lease_expired], description: "Only messages with this failure cause" }
         reason: { type: string, description: "Only messages with exactly this reason; empty for those without one" }
-        expected: { type: integer, format: int32, minimum: 0, description: "How many must match, or nothing is done" }
-        dryRun: { type: boolean, description: "Only count them" }
+        expected: { type: integer, format: int32, minimum: 0, description: "If set, nothing is discarded unless exactly this many messages match" }
+        dryRun: { type: boolean, description: "Only count the matching messages" }
     DeadLetterQueue:
       type: object
       required: [topic, group, dead, parked, redrive]
@@ -2414,20 +2414,20 @@ components:
       required: [queues, total]
       properties:
         queues: { type: array, items: { $ref: '#/components/schemas/DeadLetterQueue' } }
-        total: { type: integer, format: int32, description: "On all pages" }
+        total: { type: integer, format: int32, description: "The number of items on all pages" }
         nextPageToken: { type: string }
     Overview:
       type: object
       required: [time, nodeId, version, health, totals, attention, attentionTotal, nodes, busiestTopics, slowestGroups]
       properties:
-        time: { type: string, format: date-time, description: "Of the figures" }
+        time: { type: string, format: date-time, description: "When the statistics were sampled" }
         nodeId: { type: string }
         version: { type: string }
         health: { $ref: '#/components/schemas/OverallHealth' }
         totals: { $ref: '#/components/schemas/Totals' }
-        attention: { type: array, items: { $ref: '#/components/schemas/AttentionItem' }, description: "The worst 20" }
+        attention: { type: array, items: { $ref: '#/components/schemas/AttentionItem' }, description: "The 20 most severe problems" }
         attentionTotal: { type: integer, format: int32 }
-        nodes: { type: array, items: { $ref: '#/components/schemas/NodeSummary' }, description: "Empty without the right to describe the cluster" }
+        nodes: { type: array, items: { $ref: '#/components/schemas/NodeSummary' }, description: "Empty without permission to describe the cluster" }
         busiestTopics: { type: array, items: { $ref: '#/components/schemas/TopicSummary' } }
         slowestGroups: { type: array, items: { $ref: '#/components/schemas/GroupSummary' } }
         history: { $ref: '#/components/schemas/History' }
@@ -2475,11 +2475,11 @@ components:
       type: object
       required: [since, stepSeconds, times]
       properties:
-        since: { type: string, format: date-time, description: "The node's start" }
+        since: { type: string, format: date-time, description: "When the node started" }
         stepSeconds: { type: integer, format: int64 }
         times: { type: array, items: { type: integer, format: int64 }, description: "Seconds since 1970" }
-        publishedPerSecond: { type: array, items: { type: number, format: double }, description: "Of topics" }
-        deliveredPerSecond: { type: array, items: { type: number, format: double }, description: "Of topics" }
-        lag: { type: array, items: { type: number, format: double }, description: "Of a group" }
-        lagSeconds: { type: array, items: { type: number, format: double }, description: "Of a group" }
-        consumedPerSecond: { type: array, items: { type: number, format: double }, description: "Of a group" }
+        publishedPerSecond: { type: array, items: { type: number, format: double }, description: "Present for topics" }
+        deliveredPerSecond: { type: array, items: { type: number, format: double }, description: "Present for topics" }
+        lag: { type: array, items: { type: number, format: double }, description: "Present for a group" }
+        lagSeconds: { type: array, items: { type: number, format: double }, description: "Present for a group" }
+        consumedPerSecond: { type: array, items: { type: number, format: double }, description: "Present for a group" }

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.Yaml;
 
-/** Tries the REST operations with each kind of credentials. The server needs a topic "orders", and loses it. */
+/** Calls the REST operations with each kind of credentials. The server needs a topic "orders", which gets deleted. */
 public final class AccessMatrix {
 
-    /** For these it is enough to be known; lists leave out what the caller may not see. */
+    /** These operations need only authentication. Lists omit the items that the caller may not see. */
     private static final Set<String> FOR_EVERY_USER = Set.of(
             "GET /api/v1/topics",
             "GET /api/v1/groups",
@@ -33,7 +33,7 @@ public final class AccessMatrix {
 
     private static final Set<String> FOR_PROBES = Set.of("GET /api/v1/health");
 
-    /** What each operation that has a body is asked with. One without a line here fails. */
+    /** The request body for each operation that needs one. A missing entry fails the test. */
     private static final Map<String, String> BODIES = Map.ofEntries(
             Map.entry("POST /api/v1/topics", "{'name': 'orders'}"),
             Map.entry("PATCH /api/v1/topics/{topic}", "{}"),
@@ -74,17 +74,17 @@ public final class AccessMatrix {
                 .flatMap(path -> ((Map<?, ?>) path.getValue())
                         .keySet().stream()
                                 .map(method -> method.toString().toUpperCase(Locale.ROOT) + " " + path.getKey()))
-                // What is deleted goes last.
+                // Deletions run last, because other operations need the objects.
                 .sorted(Comparator.comparing((String operation) -> operation.startsWith("DELETE"))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 
     /**
-     * Each argument is the value of an Authorization header.
+     * Checks one operation. All credentials are values of the Authorization header.
      *
-     * @param stranger of a user without any permission
-     * @param admin of the user "admin"
+     * @param stranger the credentials of a user without permissions
+     * @param admin the credentials of the user "admin"
      */
     public void assertAnswers(String operation, List<String> invalid, String stranger, String admin) throws Exception {
         boolean isProbe = FOR_PROBES.contains(operation);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every request of the REST interface beside every kind of credentials. */
+/** Tests every REST operation with every kind of credentials. */
 class AccessTest {
 
     private static final HttpClient CLIENT =
@@ -69,7 +69,7 @@ class AccessTest {
     @TestFactory
     Stream<DynamicTest> everyRequestIsAnsweredAsItsSenderMay() throws IOException {
         String openApi;
-        try (InputStream in = OpenApiPage.class.getResourceAsStream("openapi.yaml")) {
+        try (InputStream in = OpenApiPage.class.getResourceAsStream("/io/mq/web/openapi.yaml")) {
             openApi = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
         return AccessMatrix.operations(openApi).stream()

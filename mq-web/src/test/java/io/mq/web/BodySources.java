@@ -13,7 +13,7 @@ final class BodySources {
         for (ByteBuffer piece = source.next().join();
                 piece != null;
                 piece = source.next().join()) {
-            bytes.write(piece.array(), piece.position(), piece.remaining());
+            bytes.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
         }
         return bytes.toString(StandardCharsets.UTF_8);
     }

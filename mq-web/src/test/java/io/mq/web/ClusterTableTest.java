@@ -39,7 +39,7 @@ class ClusterTableTest {
 
         assertThat(ClusterTable.text(Cluster.of(cluster))).isEqualTo("""
                 cluster c1, coordinator n1
-                feature level 1 of 2: `cluster upgrade` ends the upgrade
+                feature level 1 of 2: `cluster upgrade` finishes the upgrade
                 shard 0, term 7, leader n1
 
                 node  state     shard 0   lag   consumers  sent/s  disk free  gRPC  REST

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests go on to the node that leads with the nodes' certificates, whatever that one shows to clients. */
+/** Forwarding uses the node certificates, regardless of the certificate that the leader presents to clients. */
 class EncryptedRequestsTest {
 
     private static final int TIMEOUT_SECONDS = 30;

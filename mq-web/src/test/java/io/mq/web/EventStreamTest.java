@@ -43,7 +43,7 @@ class EventStreamTest {
         node.close();
     }
 
-    /** Reads no further than the status, with the smallest buffer that the kernel gives. */
+    /** Opens an event stream with the smallest possible receive buffer, and reads only the status. */
     private void openAndStall() throws IOException {
         Socket client = new Socket();
         clients.add(client);

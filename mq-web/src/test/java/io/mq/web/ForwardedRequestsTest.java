@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that does not lead takes and refuses the same as the one that does. */
+/** A follower accepts and rejects the same requests as the leader. */
 class ForwardedRequestsTest extends RequestsContract {
 
     @TempDir

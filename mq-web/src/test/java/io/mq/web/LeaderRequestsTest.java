@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that does not lead has the one that does answer; that one is an HTTP server here, which keeps what it is asked. */
+/** Tests forwarding against a stub leader, an HTTP server that records the request. */
 class LeaderRequestsTest {
 
     private static final int TIMEOUT_SECONDS = 30;
@@ -200,7 +200,7 @@ class LeaderRequestsTest {
     void requestIsRefusedWhereNobodyLeads() {
         leadership.update(false, Optional.empty());
 
-        assertRefused(Reason.NOT_LEADER, "no node leads", () -> get(requests.send(get("/x"), leadership)));
+        assertRefused(Reason.NOT_LEADER, "there is no leader", () -> get(requests.send(get("/x"), leadership)));
     }
 
     @Test
@@ -222,7 +222,7 @@ class LeaderRequestsTest {
 
         leadership.update(false, Optional.empty());
 
-        assertRefused(Reason.NOT_LEADER, "leads no longer", () -> get(read));
+        assertRefused(Reason.NOT_LEADER, "no longer the leader", () -> get(read));
         assertRefused(Reason.OUTCOME_UNKNOWN, "not known", () -> get(write));
     }
 
@@ -235,7 +235,7 @@ class LeaderRequestsTest {
             refused = requests.send(get("/late"), leadership);
         }
         CompletableFuture<Answer> last = refused;
-        assertRefused(Reason.BROKER_BUSY, "wait for the leader", () -> get(last));
+        assertRefused(Reason.BROKER_BUSY, "waiting for the leader", () -> get(last));
 
         leadership.update(false, Optional.empty());
         open.forEach(request -> assertThatThrownBy(() -> get(request)).isNotNull());

@@ -32,20 +32,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** What {@code /openapi} answers has the operations, parameters and members that the resources declare: all, and no others. */
+/** The OpenAPI document has exactly the operations, parameters and members that the resources declare. */
 class OpenApiTest {
 
     private static final Map<?, ?> DOCUMENT = read();
 
     private static Map<?, ?> read() {
-        try (InputStream in = OpenApiPage.class.getResourceAsStream("openapi.yaml")) {
+        try (InputStream in = OpenApiPage.class.getResourceAsStream("/io/mq/web/openapi.yaml")) {
             return new Yaml().load(in);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
     }
 
-    /** What lies below a node, references followed; null where there is nothing. */
+    /** Returns the value at a path below a YAML node, following references, or null if there is none. */
     private static Object at(Object node, String... keys) {
         Object found = node;
         for (String key : keys) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Queues over REST. */
+/** Tests queues over REST. */
 class QueueRequestsTest extends RequestsThroughFollower {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -10,18 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Sends requests byte for byte as they are given; other clients mend or refuse what a server has to bear. */
+/**
+ * Sends requests byte for byte. Ordinary clients correct or reject the malformed requests that a server must handle.
+ */
 public record RawHttp(InetSocketAddress server) {
 
     private static final int TIMEOUT_MILLIS = 40_000;
 
-    /** @param headers by their names in lower case */
+    /** @param headers keyed by lower-case name */
     public record Answer(int status, Map<String, String> headers, String body) {}
 
     /**
-     * Sends a request on a connection of its own.
+     * Sends a request on a new connection.
      *
-     * @param headers whole lines; those for the connection and the body's length are added
+     * @param headers complete header lines; Host, Connection and Content-Length are added
      */
     public Answer send(String method, String target, byte[] body, String... headers) throws IOException {
         try (Socket socket = new Socket()) {

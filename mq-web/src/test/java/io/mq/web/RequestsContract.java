@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** REST does what it was told, or refuses, says why, and changes nothing. */
+/** The REST API either executes a request exactly as sent, or rejects it with a reason and changes nothing. */
 @TestInstance(Lifecycle.PER_CLASS)
 public abstract class RequestsContract {
 
@@ -33,14 +33,15 @@ public abstract class RequestsContract {
 
     private RawHttp http;
 
-    /** Where the server listens. */
+    /** Returns the address of the server under test. */
     protected abstract InetSocketAddress server() throws IOException;
 
     /**
-     * One request and what is to become of it.
+     * A request and its expected response.
      *
-     * @param parts what the answer tells
+     * @param parts strings that the response body must contain
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     private record Row(
             String method, String target, byte[] body, List<String> headers, int status, List<String> parts) {
 
@@ -110,12 +111,12 @@ public abstract class RequestsContract {
         assertThat(answer.status()).as(answer.body()).isEqualTo(status);
     }
 
-    /** Everything that a request may change. */
+    /** Returns all state that a request could change. */
     private String state() throws IOException {
         String state = send(get("/api/v1/topics", 200)).body()
                 + send(get(TOPIC, 200)).body()
                 + send(get("/api/v1/groups/g", 200)).body();
-        // These change with time alone.
+        // These members change over time even without requests.
         return state.replaceAll("\"(\\w+PerSecond|lagSeconds|trend|state)\":[^,}]*", "");
     }
 
@@ -143,18 +144,18 @@ public abstract class RequestsContract {
                         "{\"payload\":\"SGk=\",\"dead_leter\":true}",
                         400,
                         "dead_leter",
-                        "the nearest is deadLetter"),
-                post(MESSAGES, "{\"Payload\":\"SGk=\"}", 400, "Payload", "the nearest is payload"),
+                        "the closest match is deadLetter"),
+                post(MESSAGES, "{\"Payload\":\"SGk=\"}", 400, "Payload", "the closest match is payload"),
                 post(MESSAGES, "{}", 400, "payload is missing"),
                 post(MESSAGES, "{\"partition\":0}", 400, "payload is missing"),
                 post(MESSAGES, "{\"payload\":null}", 400, "payload is missing"),
-                post("/api/v1/topics", "{\"name\":\"x\",\"partition\":3}", 400, "the nearest is partitions"),
+                post("/api/v1/topics", "{\"name\":\"x\",\"partition\":3}", 400, "the closest match is partitions"),
                 post(
                         "/api/v1/topics",
                         "{\"name\":\"x\",\"retention_bytes\":3}",
                         400,
                         "retention_bytes is not known",
-                        "the nearest is config.retentionBytes"),
+                        "the closest match is config.retentionBytes"),
                 post("/api/v1/topics", "{\"\":\"x\"}", 400, "'' is not known"),
                 post(
                         "/api/v1/topics",
@@ -164,9 +165,9 @@ public abstract class RequestsContract {
                         "config.retention"),
                 row("PATCH", TOPIC, "{\"config\":{\"messageBytes\":3}}", 400, "config.messageBytesMax"),
                 row("PATCH", TOPIC, "{\"name\":\"u\"}", 400, "name is not known"),
-                row("PUT", OFFSETS, "{\"topic\":\"t\",\"offset\":1,\"meta\":\"x\"}", 400, "the nearest is metadata"),
-                row("PUT", "/api/v1/cluster/shards/0/leader", "{\"node\":\"n\"}", 400, "the nearest is nodeId"),
-                post(SEEK, "{\"topic\":\"t\",\"to\":\"earliest\",\"dry-run\":true}", 400, "the nearest is dryRun"));
+                row("PUT", OFFSETS, "{\"topic\":\"t\",\"offset\":1,\"meta\":\"x\"}", 400, "the closest match is metadata"),
+                row("PUT", "/api/v1/cluster/shards/0/leader", "{\"node\":\"n\"}", 400, "the closest match is nodeId"),
+                post(SEEK, "{\"topic\":\"t\",\"to\":\"earliest\",\"dry-run\":true}", 400, "the closest match is dryRun"));
     }
 
     @TestFactory
@@ -191,7 +192,7 @@ public abstract class RequestsContract {
                                 SEEK,
                                 "{\"topic\":\"t\",\"to\":\"earliest\",\"dryRun\":true,\"dry_run\":false}",
                                 400,
-                                "dryRun is there more than once"),
+                                "dryRun is specified more than once"),
                         get(OFFSETS + "?topic=t", 200, "\"committedOffset\":2")),
                 tests(
                         post(
@@ -226,8 +227,8 @@ public abstract class RequestsContract {
                 post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":true}", 400, "partitions"),
                 post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":[1]}", 400, "partitions", "a list"),
                 post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":{}}", 400, "partitions", "an object"),
-                post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":NaN}", 400, "no JSON"),
-                post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":01}", 400, "no JSON"),
+                post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":NaN}", 400, "not valid JSON"),
+                post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":01}", 400, "not valid JSON"),
                 post(
                         "/api/v1/topics",
                         "{\"name\":\"x\",\"config\":{\"retentionBytes\":99999999999999999999}}",
@@ -277,7 +278,7 @@ public abstract class RequestsContract {
         return tests(
                 post(MESSAGES, "{\"payload\":12}", 400, "payload must be text"),
                 post(MESSAGES, "{\"payload\":{\"a\":1}}", 400, "payload", "an object"),
-                post(MESSAGES, "{\"payload\":\"no base64!\"}", 400, "payload is no base64"),
+                post(MESSAGES, "{\"payload\":\"no base64!\"}", 400, "payload is not valid base64"),
                 post(
                         MESSAGES,
                         "{\"payload\":\"SGk\",\"durability\":\"fsynced\"}",
@@ -292,8 +293,8 @@ public abstract class RequestsContract {
                         MESSAGES,
                         "{\"payload\":\"SGk\",\"headers\":{\"a\":\"1\",\"a\":\"2\"}}",
                         400,
-                        "headers.a is there more than once"),
-                post(MESSAGES, "{\"payload\":\"SGk\",\"payload\":\"SGk\"}", 400, "payload is there more than once"),
+                        "headers.a is specified more than once"),
+                post(MESSAGES, "{\"payload\":\"SGk\",\"payload\":\"SGk\"}", 400, "payload is specified more than once"),
                 post("/api/v1/topics", "{\"name\":7}", 400, "name must be text"),
                 post("/api/v1/topics", "{\"name\":null}", 400, "name is missing"),
                 post("/api/v1/topics", "{\"name\":\"x\",\"config\":\"7d\"}", 400, "config must be a JSON object"),
@@ -319,19 +320,19 @@ public abstract class RequestsContract {
                         "yesterday",
                         "2026-01-31T12:00:00Z"),
                 post(SEEK, "{\"topic\":\"t\",\"time\":1798000000}", 400, "time must be text such as", "a number"),
-                post(SEEK, "{\"topic\":\"t\",\"time\":\"+1000000000-12-31T23:59:59Z\"}", 400, "is no time such as"),
-                post(SEEK, "{\"topic\":\"t\",\"time\":\"-1000000000-01-01T00:00:00Z\"}", 400, "is no time such as"),
+                post(SEEK, "{\"topic\":\"t\",\"time\":\"+1000000000-12-31T23:59:59Z\"}", 400, "is not a timestamp such as"),
+                post(SEEK, "{\"topic\":\"t\",\"time\":\"-1000000000-01-01T00:00:00Z\"}", 400, "is not a timestamp such as"),
                 post(SEEK, "{\"to\":\"earliest\"}", 400, "topic is missing"));
     }
 
     @TestFactory
     Stream<DynamicTest> bodiesThatAreNotOneJsonObjectAreRefused() {
         return tests(
-                post(MESSAGES, "{\"payload\":\"SGk=\"} and more", 400, "body is no JSON from line 1, column"),
-                post(MESSAGES, "{\"payload\":\"SGk=\"}{}", 400, "body is no JSON"),
-                post(MESSAGES, "{\"payload\":\"SGk=\"", 400, "body is no JSON"),
-                post(MESSAGES, "{'payload':'SGk='}", 400, "body is no JSON"),
-                post(MESSAGES, "{\"payload\":\"SGk=\",}", 400, "body is no JSON"),
+                post(MESSAGES, "{\"payload\":\"SGk=\"} and more", 400, "body is not valid JSON at line 1, column"),
+                post(MESSAGES, "{\"payload\":\"SGk=\"}{}", 400, "body is not valid JSON"),
+                post(MESSAGES, "{\"payload\":\"SGk=\"", 400, "body is not valid JSON"),
+                post(MESSAGES, "{'payload':'SGk='}", 400, "body is not valid JSON"),
+                post(MESSAGES, "{\"payload\":\"SGk=\",}", 400, "body is not valid JSON"),
                 post(MESSAGES, "[{\"payload\":\"SGk=\"}]", 400, "JSON object", "a list"),
                 post(MESSAGES, "\"SGk=\"", 400, "JSON object", "text"),
                 post(MESSAGES, "null", 400, "JSON object", "null"),
@@ -350,7 +351,7 @@ public abstract class RequestsContract {
     Stream<DynamicTest> textIsReadInItsEncodingOrRefused() {
         String message = "{\"encoding\":\"utf8\",\"payload\":\"grüße\"}";
         Row stored = post(MESSAGES, message, 201);
-        Row refused = post(MESSAGES, message, 400, "UTF-8 from byte");
+        Row refused = post(MESSAGES, message, 400, "UTF-8 at byte");
         return tests(
                 stored,
                 stored.as(StandardCharsets.ISO_8859_1, "application/json; charset=ISO-8859-1"),
@@ -361,23 +362,23 @@ public abstract class RequestsContract {
                 refused.as(StandardCharsets.ISO_8859_1, "application/json"),
                 refused.as(StandardCharsets.ISO_8859_1, "application/json; charset=utf-8"),
                 post(MESSAGES, message, 400, "charset", "latin-99").with(JSON + ";charset=latin-99"),
-                post(MESSAGES, "{\"encoding\":\"utf8\",\"payload\":\"\\ud800\"}", 400, "payload has half a character"),
+                post(MESSAGES, "{\"encoding\":\"utf8\",\"payload\":\"\\ud800\"}", 400, "payload has an unpaired surrogate"),
                 post(
                         MESSAGES,
                         "{\"payload\":\"SGk=\",\"headers\":{\"a\":\"\\udc00\"}}",
                         400,
-                        "headers.a has half a character"),
+                        "headers.a has an unpaired surrogate"),
                 post(
                         MESSAGES,
                         "{\"payload\":\"SGk=\",\"headers\":{\"\\udc00\":\"a\"}}",
                         400,
-                        "headers has half a character"),
+                        "headers has an unpaired surrogate"),
                 row(
                         "PUT",
                         OFFSETS,
                         "{\"topic\":\"t\",\"offset\":1,\"metadata\":\"\\ud83c\"}",
                         400,
-                        "metadata has half a character"),
+                        "metadata has an unpaired surrogate"),
                 post(MESSAGES, "{\"encoding\":\"utf8\",\"payload\":\"\\ud83c\\udf0d\"}", 201));
     }
 
@@ -399,21 +400,21 @@ public abstract class RequestsContract {
                 post(MESSAGES, "{\"payload\":\"-_-_\"}", 201),
                 post(MESSAGES, "{\"payload\":\"SGk\"}", 201),
                 post(MESSAGES, "{\"payload\":\"SGk=\"}", 201),
-                post(MESSAGES, "{\"payload\":\"SGk==\"}", 400, "payload is no base64"),
-                post(MESSAGES, "{\"payload\":\"S\"}", 400, "payload is no base64"),
-                post(MESSAGES, "{\"payload\":\"SGk\\n\"}", 400, "payload is no base64"));
+                post(MESSAGES, "{\"payload\":\"SGk==\"}", 400, "payload is not valid base64"),
+                post(MESSAGES, "{\"payload\":\"S\"}", 400, "payload is not valid base64"),
+                post(MESSAGES, "{\"payload\":\"SGk\\n\"}", 400, "payload is not valid base64"));
     }
 
     @TestFactory
     Stream<DynamicTest> parametersAreReadLikeMembers() {
         return tests(
-                get(STORED + "?ofset=2", 400, "ofset is not known", "the nearest is offset"),
+                get(STORED + "?ofset=2", 400, "ofset is not known", "the closest match is offset"),
                 get(STORED + "?offset=abc", 400, "offset must be a whole number", "abc"),
                 get(STORED + "?offset=1.5", 400, "offset must be a whole number"),
                 get(STORED + "?offset=99999999999999999999", 400, "offset must be a whole number"),
                 get(STORED + "?offset=", 400, "offset must be a whole number"),
-                get(STORED + "?offset=1&offset=2", 400, "offset is there more than once"),
-                get(STORED + "?maxBytes=1&max_bytes=2", 400, "max_bytes is there more than once"),
+                get(STORED + "?offset=1&offset=2", 400, "offset is specified more than once"),
+                get(STORED + "?maxBytes=1&max_bytes=2", 400, "max_bytes is specified more than once"),
                 get(STORED + "?offset=1e0", 200, "\"offset\":1"),
                 get(STORED + "?max=0", 400, "max must be a whole number from 1 to 1000"),
                 get(STORED + "?max=1001", 400, "max must be a whole number from 1 to 1000"),
@@ -422,20 +423,20 @@ public abstract class RequestsContract {
                 get(STORED + "?wait=5", 400, "wait", "needs a unit"),
                 get(STORED + "?encoding=UTF-8", 400, "encoding must be base64 or utf8"),
                 get(STORED + "?offset=%ZZ", 400),
-                get("/api/v1/topics?prefix=%E4", 400, "query has bytes that are no UTF-8"),
+                get("/api/v1/topics?prefix=%E4", 400, "query has bytes that are not valid UTF-8"),
                 get(TOPIC + "/partitions/abc/messages", 400, "partition must be a whole number", "abc"),
                 get(TOPIC + "/partitions/0/messages/abc", 400, "offset must be a whole number", "abc"),
                 get("/api/v1/topics?prefix=&pageSize=&pageToken=", 200, "\"t\""),
-                get("/api/v1/topics?pagesize=1", 400, "the nearest is pageSize"),
+                get("/api/v1/topics?pagesize=1", 400, "the closest match is pageSize"),
                 get("/api/v1/topics?pageSize=-1", 400, "page"),
                 get("/api/v1/groups/g/offsets", 400, "topic is missing"),
                 get(TOPIC + "?verbose=true", 400, "verbose is not known"),
                 get("/api/v1/node?verbose=true", 400, "verbose is not known here: this request has no parameters"),
                 get("/api/v1/cluster?verbose=true", 400, "verbose is not known"),
                 row("DELETE", TOPIC + "?dryRun=true", "", 400, "dryRun is not known"),
-                row("DELETE", TOPIC, "{\"dryRun\":true}", 400, "body is not known"),
+                row("DELETE", TOPIC, "{\"dryRun\":true}", 400, "body is not allowed"),
                 row("DELETE", "/api/v1/groups/g?topic=t", "", 400, "topic is not known"),
-                row("PATCH", TOPIC + "?partitions=4", "{}", 400, "partitions is not known here: say it in the body"),
+                row("PATCH", TOPIC + "?partitions=4", "{}", 400, "partitions is not known here: put it in the body"),
                 post(MESSAGES + "?key=a", "{\"payload\":\"SGk=\"}", 400, "key is not known"),
                 post(MESSAGES + "?partition=x", "Hi", 400, "partition must be a whole number")
                         .with(TEXT),
@@ -449,9 +450,9 @@ public abstract class RequestsContract {
                         .with(TEXT),
                 post(MESSAGES + "?headers.a=1", "Hi", 400, "headers.a is not known")
                         .with(TEXT),
-                post(MESSAGES + "?header.a=1&header.a=2", "Hi", 400, "header.a is there more than once")
+                post(MESSAGES + "?header.a=1&header.a=2", "Hi", 400, "header.a is specified more than once")
                         .with(TEXT),
-                post(MESSAGES + "?header.a=%FF", "Hi", 400, "no UTF-8").with(TEXT),
+                post(MESSAGES + "?header.a=%FF", "Hi", 400, "not valid UTF-8").with(TEXT),
                 post(MESSAGES + "?header.my_name=1&key=%C3%A4", "Hi", 201).with(TEXT),
                 post(MESSAGES + "?header.long=" + "%C3%A4".repeat(30_000), "Hi", 201)
                         .with(TEXT));
@@ -465,7 +466,7 @@ public abstract class RequestsContract {
                 post(MESSAGES, "hello", 201).with("Content-Type: application/x-www-form-urlencoded"),
                 post(MESSAGES, "hello", 400, "Content-Type", "'*/*'").with("Content-Type: */*"),
                 post(MESSAGES, "hello", 400, "Content-Type").with(JSON, "Content-Type: text"),
-                post(MESSAGES, "hello", 400, "Content-Type is there more than once")
+                post(MESSAGES, "hello", 400, "Content-Type is specified more than once")
                         .with(JSON, TEXT),
                 post(MESSAGES, "hello", 400, "Content-Type", "application/json").with("Content-Type: text"),
                 post(MESSAGES, "hello", 415, "Content-Encoding").with(TEXT, "Content-Encoding: gzip"),
@@ -483,7 +484,7 @@ public abstract class RequestsContract {
                 get("/api/v1/application.wadl", 404, "/api/v1/application.wadl"),
                 get("/api/v1/forwarded", 404, "NOT_FOUND"),
                 row("CONNECT", TOPIC, "", 501, "CONNECT"),
-                get("/api/v1/topics", 406, "NOT_ACCEPTABLE", "leave Accept out").with("Accept: image/png"));
+                get("/api/v1/topics", 406, "NOT_ACCEPTABLE", "omit the Accept header").with("Accept: image/png"));
     }
 
     @ParameterizedTest
@@ -522,7 +523,7 @@ public abstract class RequestsContract {
         assertThat(answer.headers().get("content-type")).startsWith(type);
     }
 
-    /** As Apache's HTTP client offers it by itself; RFC 9110, 7.8, has servers ignore it. */
+    /** Apache HttpClient sends this Upgrade header by default. RFC 9110, 7.8, lets servers ignore it. */
     @Test
     void offersOfOtherProtocolsAreIgnored() throws IOException {
         String[] offer = {"Connection: Upgrade", "Upgrade: TLS/1.2"};

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests over REST, through a node that does not lead. Each test has a topic and a group of its own name. */
+/** Sends REST requests through a follower. Each test has a topic and a group named after the test method. */
 abstract class RequestsThroughFollower {
 
     private static final HttpClient CLIENT =
@@ -75,7 +75,7 @@ abstract class RequestsThroughFollower {
         return CLIENT.sendAsync(request.build(), BodyHandlers.ofString()).orTimeout(2, TimeUnit.MINUTES);
     }
 
-    /** Bodies have single quotes for double ones, both ways. */
+    /** Single quotes stand for double quotes in both the request body and the returned body. */
     static String call(int status, String line, String body) {
         HttpResponse<String> answer = send(line, body).join();
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
@@ -113,7 +113,7 @@ abstract class RequestsThroughFollower {
                 .join();
     }
 
-    /** Settles what was received, with these actions in turn. */
+    /** Settles the received messages, cycling through the given actions. */
     String settle(String received, String... actions) {
         List<String> tokens = all("token", received);
         return post(

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that do not read or do not send, in larger numbers than the fixture has threads. */
+/** Tests clients that stop reading or sending, with more clients than the server has threads. */
 class SlowClientsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** More than the kernel's send buffer takes. */
+    /** Larger than the kernel's send buffer. */
     private static final int LARGE = 6 << 20;
 
     private static final long HEAP_BYTES = 128 << 20;
@@ -154,9 +154,9 @@ class SlowClientsTest {
 
     @Test
     void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
-        // Charged four times, only the last byte exceeds seven eighths of the share, which reserves the whole body. So
-        // the
-        // node has read everything by then: closing a socket with unread bytes would reset the connection.
+        // Each byte is charged four times. Only the last byte takes the charge above seven eighths of the share, which
+        // reserves the whole body. The node has therefore read everything by then; closing a socket with unread bytes
+        // would reset the connection.
         int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
         await().atMost(PATIENCE).until(() -> requests.used() >= 4L * LARGE);

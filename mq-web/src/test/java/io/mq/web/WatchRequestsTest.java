@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Lists with figures, searches, and what is done to many messages at once. */
+/** Tests lists with statistics, searches and bulk operations. */
 class WatchRequestsTest extends RequestsThroughFollower {
 
     private void commit(String suffix, String topicName, long offset) {
@@ -108,9 +108,9 @@ class WatchRequestsTest extends RequestsThroughFollower {
                         "/groups?state=empty",
                         "waiting",
                         "/history?topic=a&group=b",
-                        "give one",
+                        "specify only one",
                         topic + "/messages?txt=a",
-                        "the nearest is text",
+                        "the closest match is text",
                         topic + "/messages?max=0",
                         "from 1 to 1000",
                         topic + "/messages?fromOffset=2&toOffset=1",

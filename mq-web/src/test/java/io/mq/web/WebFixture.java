@@ -50,7 +50,7 @@ import org.glassfish.jersey.process.internal.RequestScoped;
 import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
 
-/** The REST interface over a real broker on the real disk, in the HTTP server and the JAX-RS that Payara Micro has. */
+/** Runs the REST API on a real broker and disk, with Grizzly and Jersey as in Payara Micro. */
 final class WebFixture implements AutoCloseable {
 
     private static final String WORKERS = "http-worker";
@@ -58,7 +58,7 @@ final class WebFixture implements AutoCloseable {
     private final Broker broker;
     private final ExchangeFilter exchanges;
 
-    /** Responses that JAX-RS handled on another thread than one of the HTTP server's. */
+    /** Responses that JAX-RS handled outside the HTTP worker threads. */
     private final Set<String> foreignThreads = ConcurrentHashMap.newKeySet();
 
     private final HttpServer server = new HttpServer();
@@ -68,7 +68,7 @@ final class WebFixture implements AutoCloseable {
         this(directory, leadership, "off");
     }
 
-    /** @param signIn who has to */
+    /** @param signIn the value of {@code mq.access.sign-in} */
     WebFixture(Path directory, Leadership leadership, String signIn) throws IOException {
         this(directory, leadership, Map.of("mq.access.sign-in", signIn));
     }
@@ -127,7 +127,7 @@ final class WebFixture implements AutoCloseable {
         serve(context, new MetricsApplication(), beans);
         context.addServlet("openapi", new OpenApiPage()).addMapping(OpenApiPage.PATH);
         context.deploy(server);
-        // As ApplicationServer sets them.
+        // These settings match those in ApplicationServer.
         server.getServerConfiguration().setAllowPayloadForUndefinedHttpMethods(true);
         listener.setUriEncoding("ISO-8859-1");
         listener.setMaxHttpHeaderSize(1 << 18);
@@ -138,7 +138,7 @@ final class WebFixture implements AutoCloseable {
                         .setCorePoolSize(4)
                         .setMaxPoolSize(4));
         server.addListener(listener);
-        // As HttpServerListener does it.
+        // HttpServerListener installs these probes in production.
         server.getServerConfiguration()
                 .getMonitoringConfig()
                 .getWebServerConfig()
@@ -147,16 +147,16 @@ final class WebFixture implements AutoCloseable {
         exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, door::checkEarly);
     }
 
-    /** Does not take a leader for unreachable because the machine is busy. */
+    /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */
     static final class PatientLeaderRequests extends LeaderRequestsBean {
 
         @Override
-        Duration connectTimeout() {
+        protected Duration connectTimeout() {
             return Duration.ofSeconds(30);
         }
     }
 
-    /** As {@link HttpDoor#session} does it where there is CDI. */
+    /** Replaces the CDI producer {@link HttpDoor#session}. */
     private static final class SessionOfRequest implements Supplier<Session> {
 
         @Inject
@@ -197,7 +197,7 @@ final class WebFixture implements AutoCloseable {
         servlet.addMapping(path + "/*");
     }
 
-    /** Another node, which takes this one for the leader. */
+    /** Starts another node that treats this node as the leader. */
     WebFixture follower(Path directory) throws IOException {
         KnownLeadership leadership = new KnownLeadership();
         leadership.update(
@@ -210,13 +210,14 @@ final class WebFixture implements AutoCloseable {
         return broker;
     }
 
-    /** Lets ten seconds pass for the clients that the node waits for. */
+    /** Advances the timeouts of slow clients by ten seconds. */
     void passTenSeconds() {
         for (int tick = 0; tick < 40; tick++) {
             exchanges.check();
         }
     }
 
+    @SuppressWarnings("AddressSelection") // The listener is bound to exactly this address.
     InetSocketAddress address() {
         return new InetSocketAddress("127.0.0.1", listener.getPort());
     }

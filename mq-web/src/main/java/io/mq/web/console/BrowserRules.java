@@ -10,14 +10,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.regex.Pattern;
 
-/** The headers that tell a browser what it may do with an answer. Programs pass them by. */
+/** Sets the security headers that restrict what a browser may do with a response. Other clients ignore them. */
 public final class BrowserRules {
 
     static final String POLICY = "Content-Security-Policy";
 
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
 
-    /** With trusted types and no way to make one, a browser refuses to turn any text into markup or script. */
+    /** Requires Trusted Types but allows no policy, so the browser never turns a string into markup or script. */
     private static final String OWN_FILES = NOTHING
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
             + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -26,7 +26,7 @@ public final class BrowserRules {
 
     private BrowserRules() {}
 
-    /** Returns the response to go on with: whatever it will hold, it runs no script and is part of no other page. */
+    /** Forbids scripts and framing, whatever the content. The caller must continue with the returned response. */
     public static HttpServletResponse applyTo(HttpServletRequest request, HttpServletResponse response) {
         response.setHeader(POLICY, NOTHING);
         response.setHeader("X-Content-Type-Options", "nosniff");
@@ -34,7 +34,7 @@ public final class BrowserRules {
         return request.getHeader("X-Requested-With") == null ? response : new WithoutDialog(response);
     }
 
-    /** Browsers take an import map only from within the page, so the policy names this one by its hash. */
+    /** Browsers accept only inline import maps, so the policy allows the page's import map by its hash. */
     static String policyOf(String page) {
         String map =
                 IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
@@ -43,11 +43,14 @@ public final class BrowserRules {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(asParsed);
             return OWN_FILES.formatted(Base64.getEncoder().encodeToString(hash));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JVM must support SHA-256", e);
         }
     }
 
-    /** Asks a page for a token: asked for a password, the browser would put its own dialog over the page's form. */
+    /**
+     * Replaces the Basic challenge with Bearer, so that the browser does not open its password dialog over the page's
+     * form.
+     */
     private static final class WithoutDialog extends HttpServletResponseWrapper {
 
         WithoutDialog(HttpServletResponse response) {

@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
-/** One file of the console, compressed once for all who ask. Immutable. */
+/** One file of the console, compressed in advance. Immutable. */
 final class ConsoleFile {
 
     private static final Map<String, String> TYPES = Map.of(
@@ -22,14 +22,14 @@ final class ConsoleFile {
             "js", "text/javascript",
             "svg", "image/svg+xml");
 
-    /** A weight of zero refuses an encoding. Source: RFC 9110, 12.5.3. */
+    /** A weight of zero means that the encoding is not acceptable. Source: RFC 9110, 12.5.3. */
     private static final Pattern TAKES_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0[.0]*\\s*(,|$))");
 
     private final String type;
     private final byte[] plain;
     private final byte[] compressed;
 
-    /** Made of the content, so that all nodes of a version agree on it. */
+    /** The ETag. It is derived from the content, so that all nodes of a version agree on it. */
     private final String tag;
 
     ConsoleFile(String path, byte[] content) throws IOException {
@@ -52,7 +52,7 @@ final class ConsoleFile {
     }
 
     void send(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        // Browsers keep the file and ask each time whether it is the same, so that an upgrade shows at once.
+        // Browsers cache the file but revalidate it on each use, so an upgrade takes effect immediately.
         response.setHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
         response.setHeader(HttpHeaders.ETAG, "W/" + tag);
         response.setHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT_ENCODING);

@@ -1,6 +1,6 @@
 package io.mq.web.console;
 
-import io.mq.core.config.RequestOrigin;
+import io.mq.web.request.OriginAttribute;
 import jakarta.servlet.annotation.WebServlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -13,19 +13,22 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Serves the console from memory, which it takes when the first browser comes. */
+/** Serves the console's files from memory. They are loaded on the first request. */
 @WebServlet({ConsolePage.INDEX, ConsolePage.FOLDER + "/*"})
 public class ConsolePage extends HttpServlet {
 
     static final String INDEX = "/index.html";
     static final String FOLDER = "/console";
 
-    /** By path, and unchanged after {@link #init}: no path of a request ever gets to a disk. */
+    /** Keyed by path and unchanged after {@link #init}, so a request path never reaches the file system. */
     private final Map<String, ConsoleFile> files = new HashMap<>();
 
     private String policy;
 
-    /** The files are the same on every node and tell nothing of this one, so that anybody may have them. */
+    /**
+     * Returns whether the request is for a console file. These files reveal nothing about the node and need no
+     * authentication.
+     */
     public static boolean serves(HttpServletRequest request) {
         return request.getServletPath().equals(INDEX)
                 || request.getServletPath().equals(FOLDER);
@@ -50,9 +53,12 @@ public class ConsolePage extends HttpServlet {
         }
     }
 
-    /** Relative links alone fail where a proxy serves the page at its prefix without a slash, such as {@code /mq}. */
+    /**
+     * Adds a base URL, because relative links break if a proxy serves the page without a trailing slash, such as at
+     * {@code /mq}.
+     */
     private ConsoleFile index(HttpServletRequest request) throws IOException {
-        String prefix = ((RequestOrigin) request.getAttribute(RequestOrigin.class.getName())).prefix();
+        String prefix = OriginAttribute.get(request).prefix();
         if (prefix.isEmpty()) {
             return files.get(INDEX);
         }
@@ -67,7 +73,7 @@ public class ConsolePage extends HttpServlet {
             response.setHeader(BrowserRules.POLICY, policy);
             (path.equals(INDEX) ? index(request) : files.get(path)).send(request, response);
         } else if (path.equals(FOLDER) || path.equals(FOLDER + "/")) {
-            // People guess this address. The way from it is relative, since a proxy may have put a path in front.
+            // Users often try this path. The redirect is relative, because a proxy may have added a prefix.
             response.setStatus(HttpServletResponse.SC_FOUND);
             response.setHeader("Location", path.equals(FOLDER) ? "./" : "../");
         } else {

@@ -1,5 +1,5 @@
 /**
- * Serves the console's files, and tells browsers what pages may do with this node. The console itself is in
- * {@code src/main/webapp}, and has nothing but the public REST interface.
+ * Serves the console's files and sets the security headers for browsers. The console itself is in
+ * {@code src/main/webapp} and uses only the public REST API.
  */
 package io.mq.web.console;

@@ -8,14 +8,14 @@ import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** The text of a JSON body, from the bytes in which it came. */
+/** Decodes the bytes of a JSON body. */
 final class BodyText {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private BodyText() {}
 
-    /** @throws BrokerException for bytes that are no text in their charset: none is replaced by another */
+    /** @throws BrokerException if the bytes are invalid in their charset; they are never replaced silently */
     static String decode(byte[] body, MediaType type) {
         Charset charset = charset(body, type);
         ByteBuffer bytes = ByteBuffer.wrap(body);
@@ -29,18 +29,18 @@ final class BodyText {
         } catch (CharacterCodingException e) {
             throw Field.invalid(
                     "body",
-                    "is no %s from byte %d on; send UTF-8, or name its charset in Content-Type"
+                    "is not valid %s at byte %d; send UTF-8, or name its charset in Content-Type"
                             .formatted(charset, bytes.position()));
         }
     }
 
-    /** JSON begins with an ASCII character, so that a zero byte there tells UTF-16. */
+    /** JSON starts with an ASCII character, so a zero in the first two bytes indicates UTF-16. */
     private static Charset charset(byte[] body, MediaType type) {
-        int first = body.length < 2 ? -1 : (body[0] & 0xFF) << 8 | body[1] & 0xFF;
-        if (first == 0xFEFF || first >= 0 && body[0] == 0) {
+        int first = body.length < 2 ? -1 : (((body[0] & 0xFF) << 8) | (body[1] & 0xFF));
+        if (first == 0xFEFF || (first >= 0 && body[0] == 0)) {
             return StandardCharsets.UTF_16BE;
         }
-        if (first == 0xFFFE || first >= 0 && body[1] == 0) {
+        if (first == 0xFFFE || (first >= 0 && body[1] == 0)) {
             return StandardCharsets.UTF_16LE;
         }
         String name = type.getParameters().get(MediaType.CHARSET_PARAMETER);

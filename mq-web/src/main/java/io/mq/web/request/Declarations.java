@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Refuses what the method that is to answer has not declared: query parameters, and a body where it takes none. */
+/** Rejects query parameters and bodies that the resource method does not declare. */
 @Provider
 public class Declarations implements ContainerRequestFilter {
 
-    /** Ways to send nothing: clients that always send JSON do so. */
+    /** Bodies that count as empty, for clients that always send JSON. */
     private static final Set<String> NOTHING = Set.of("", "{}", "null");
 
     private static final int NOTHING_BYTES_MAX = 100;
@@ -45,7 +45,7 @@ public class Declarations implements ContainerRequestFilter {
         if (known.isEmpty() && !names.isEmpty()) {
             throw Names.unexpected(
                     names.iterator().next().toString(),
-                    takesBody ? "say it in the body" : "this request has no parameters");
+                    takesBody ? "put it in the body" : "this request has no parameters");
         }
         requireDeclared(names, known, free);
         if (!takesBody && request.hasEntity()) {
@@ -63,7 +63,7 @@ public class Declarations implements ContainerRequestFilter {
                 .toList();
     }
 
-    /** The method's own, and the fields of those that it takes as a {@link BeanParam}. */
+    /** Returns the method's query parameters, including the fields of each {@link BeanParam}. */
     public static Stream<AnnotatedElement> queryParameters(Method method) {
         return Stream.of(method.getParameters())
                 .<AnnotatedElement>flatMap(parameter -> parameter.isAnnotationPresent(BeanParam.class)
@@ -80,7 +80,7 @@ public class Declarations implements ContainerRequestFilter {
                 throw Names.unknown("", written.toString(), known, known);
             }
             if (!given.add(name)) {
-                throw Field.invalid(written.toString(), "is there more than once");
+                throw Field.invalid(written.toString(), "is specified more than once");
             }
         }
     }
@@ -88,7 +88,7 @@ public class Declarations implements ContainerRequestFilter {
     private static void requireNothing(InputStream body) throws IOException {
         String text = new String(body.readNBytes(NOTHING_BYTES_MAX), StandardCharsets.ISO_8859_1);
         if (!NOTHING.contains(text.strip())) {
-            throw Field.invalid("body", "is not known here: this request has none");
+            throw Field.invalid("body", "is not allowed in this request");
         }
     }
 }

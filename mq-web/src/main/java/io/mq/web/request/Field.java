@@ -18,15 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One thing that a request may say, in its path, its query or its body.
+ * One value in a request's path, query or body.
  *
- * @param name as errors tell it, such as {@code offset} or {@code config.retentionBytes}
- * @param type what it is read as: text, a whole number, a boolean, an enum by its constants' {@code toString}, a time or a
- *     time span
+ * @param name the name in error messages, such as {@code offset} or {@code config.retentionBytes}
+ * @param type a string, an integer, a boolean, an enum (matched by {@code toString}), a timestamp or a duration
  */
 public record Field(String name, Class<?> type, boolean isRequired, Optional<Within> bounds) {
 
-    /** How a value is written. What stands in a path or query is always text. */
+    /** The JSON type of a value. Path and query values are always text. */
     enum Form {
         TEXT("text"),
         NUMBER("a number"),
@@ -39,19 +38,19 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         }
     }
 
-    /** As protobuf's JSON has them: 1000, 1e3 and 1000.0 are the same number. */
+    /** As in protobuf's JSON mapping, 1000, 1e3 and 1000.0 are the same number. */
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]+");
 
-    /** No whole number needs more, and it takes long to read very many. */
+    /** No valid integer needs more digits, and parsing very long numbers is slow. */
     private static final int DIGITS_MAX = 100;
 
     private static final int SHOWN_CHARS_MAX = 80;
 
     private static final String TIME = "2026-01-31T12:00:00Z";
 
-    /** Those that protobuf's timestamps hold, so that both ways into the broker take the same. */
+    /** The range of protobuf timestamps, so that REST and gRPC accept the same values. */
     private static final Instant TIME_MIN = Instant.parse("0001-01-01T00:00:00Z");
 
     private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
@@ -60,7 +59,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         return new Field(name, type, find(Required.class, annotations).isPresent(), find(Within.class, annotations));
     }
 
-    /** What a member of a body is called. */
+    /** Returns the JSON name of a record component. */
     public static String nameOf(RecordComponent member) {
         return find(JsonbProperty.class, member.getAccessor().getAnnotations())
                 .map(JsonbProperty::value)
@@ -74,7 +73,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                 .findFirst();
     }
 
-    /** @param rule follows the field's name in the sentence that the client reads */
+    /** @param rule the text that follows the field's name in the error message */
     public static BrokerException invalid(String name, String rule) {
         return Bounds.invalid(name, rule);
     }
@@ -83,14 +82,14 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         return invalid(name, "is missing");
     }
 
-    /** Text from a client, short enough to be told. */
+    /** Quotes and truncates client input for an error message. */
     public static String shown(String text) {
         return text.length() <= SHOWN_CHARS_MAX
                 ? "'" + text + "'"
                 : "'%s…' of %d characters".formatted(text.substring(0, SHOWN_CHARS_MAX), text.length());
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} where this is required */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if this field is required */
     Object absent() {
         if (isRequired) {
             throw missing(name);
@@ -98,7 +97,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         return null;
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} for a value of another type, or outside of the bounds */
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if the value has the wrong type or is out of range */
     Object read(Form form, String text) {
         if (type == Integer.class) {
             return (int) wholeNumber(form, text, Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -140,10 +139,10 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                     return value;
                 }
             } catch (ArithmeticException | NumberFormatException e) {
-                // A fraction, or far too large: refused like any number out of bounds.
+                // A fraction or an overflow is rejected below, like a number out of range.
             }
         }
-        // Who has written no whole number need not know what a type can hold.
+        // The range of the Java type is no help if the input is not an integer at all.
         boolean isRangeTold = bounds.isPresent() || WHOLE_NUMBER.matcher(text).matches();
         throw invalid(
                 name,
@@ -179,7 +178,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     public static Duration duration(String name, String text) {
         if (text.endsWith("M")) {
-            // One of them would delete what the other keeps.
+            // Reading months as minutes would make retention delete data that the user meant to keep.
             throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(shown(text)));
         }
         try {
@@ -196,9 +195,9 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                 return time;
             }
         } catch (DateTimeParseException e) {
-            // Refused like a time out of bounds.
+            // A malformed timestamp is rejected below, like one out of range.
         }
-        throw invalid(name, "%s is no time such as %s".formatted(shown(text), TIME));
+        throw invalid(name, "%s is not a timestamp such as %s".formatted(shown(text), TIME));
     }
 
     private Object constant(String text) {

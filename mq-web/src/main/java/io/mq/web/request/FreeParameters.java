@@ -5,11 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Of a method that takes any query parameters whose names begin so, beside those that it declares. */
+/** Marks a resource method that also accepts undeclared query parameters with a given prefix. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface FreeParameters {
 
-    /** What the names begin with. Empty for a method that takes whatever a request says, in its body as well. */
+    /** The prefix. If it is empty, the method accepts any parameter and any body. */
     String value();
 }

@@ -25,14 +25,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads JSON bodies into records, whose components are what a body may say. Whatever else it says is refused, before
- * anything is done.
+ * Parses JSON bodies into records. A member that the record does not declare is rejected before the resource method
+ * runs.
  */
 @Provider
 @Consumes(MediaType.APPLICATION_JSON)
 public class JsonBody implements MessageBodyReader<Record> {
 
-    /** Ten times the longest list that a request takes. An entry takes some twenty times its text in memory. */
+    /**
+     * Ten times the longest list that any request accepts. A parsed entry needs about twenty times the memory of its
+     * text.
+     */
     private static final int ENTRIES_MAX = 10_000;
 
     private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
@@ -64,18 +67,18 @@ public class JsonBody implements MessageBodyReader<Record> {
                 throw Field.invalid("body", "must be a JSON object, found " + shown(first));
             }
             T record = object(parser, Members.of(type), "");
-            // Fails where more follows than white space.
+            // This throws if anything but white space follows the object.
             parser.hasNext();
             return record;
         } catch (JsonParsingException e) {
             throw Field.invalid(
                     "body",
-                    "is no JSON from line %d, column %d on"
+                    "is not valid JSON at line %d, column %d"
                             .formatted(
                                     e.getLocation().getLineNumber(),
                                     e.getLocation().getColumnNumber()));
         } catch (JsonException e) {
-            throw Field.invalid("body", "is no JSON that can be read: " + e.getMessage());
+            throw Field.invalid("body", "is not valid JSON: " + e.getMessage());
         }
     }
 
@@ -86,7 +89,7 @@ public class JsonBody implements MessageBodyReader<Record> {
             int member = members.find(path, parser.getString());
             Field field = members.field(member, path);
             if (isGiven[member]) {
-                throw Field.invalid(field.name(), "is there more than once");
+                throw Field.invalid(field.name(), "is specified more than once");
             }
             isGiven[member] = true;
             Event first = parser.next();
@@ -102,7 +105,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         return members.create(values);
     }
 
-    /** Null means that nothing was said, as in protobuf's JSON. */
+    /** A JSON null counts as omitted, as in protobuf's JSON mapping. */
     private static Object value(JsonParser parser, Event event, Field field) {
         if (event == Event.VALUE_NULL) {
             return null;
@@ -124,7 +127,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         };
     }
 
-    /** A list of texts or objects; one alone may stand without brackets. */
+    /** Parses a list of strings or objects. A single element may be written without brackets. */
     private static List<Object> list(JsonParser parser, Event first, String name, Class<?> type) {
         if (first != Event.START_ARRAY) {
             return List.of(element(parser, first, name, type));
@@ -157,13 +160,13 @@ public class JsonBody implements MessageBodyReader<Record> {
             Field field = new Field(name + "." + key, String.class, true, Optional.empty());
             Object value = value(parser, parser.next(), field);
             if (texts.put(key, value == null ? (String) field.absent() : (String) value) != null) {
-                throw Field.invalid(field.name(), "is there more than once");
+                throw Field.invalid(field.name(), "is specified more than once");
             }
         }
         return texts;
     }
 
-    /** @throws BrokerException for half a surrogate pair, which no encoding has bytes for */
+    /** @throws BrokerException for an unpaired surrogate, which cannot be encoded */
     private static String text(JsonParser parser, String name) {
         String text = parser.getString();
         for (int i = 0; i < text.length(); i++) {
@@ -171,7 +174,7 @@ public class JsonBody implements MessageBodyReader<Record> {
             if (Character.isHighSurrogate(c) && i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))) {
                 i++;
             } else if (Character.isSurrogate(c)) {
-                throw Field.invalid(name, "has half a character, \\u%04x, at position %d".formatted((int) c, i));
+                throw Field.invalid(name, "has an unpaired surrogate, \\u%04x, at position %d".formatted((int) c, i));
             }
         }
         return text;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a JSON object may have: the components of a record. */
+/** The members that a JSON object may have, derived from the components of a record. */
 final class Members<T extends Record> {
 
     private static final ClassValue<Members<?>> ALL = new ClassValue<>() {
@@ -22,7 +22,7 @@ final class Members<T extends Record> {
     private final List<Field> fields;
     private final List<String> names;
 
-    /** With those of the objects in it: people look for settings in the wrong one. */
+    /** Includes the members of nested objects, to suggest the right name for a setting given at the wrong level. */
     private final List<String> allNames;
 
     private final Constructor<T> constructor;
@@ -43,7 +43,7 @@ final class Members<T extends Record> {
         }
     }
 
-    @SuppressWarnings("unchecked") // Made from this very class.
+    @SuppressWarnings("unchecked") // The cached value was computed from this class.
     static <T extends Record> Members<T> of(Class<T> type) {
         return (Members<T>) ALL.get(type);
     }
@@ -57,7 +57,7 @@ final class Members<T extends Record> {
                 : Stream.of(field.name());
     }
 
-    /** What a member that is a list has in it. */
+    /** Returns the element type of a list member. */
     Class<?> elementType(int member) {
         ParameterizedType list = (ParameterizedType)
                 constructor.getDeclaringClass().getRecordComponents()[member].getGenericType();
@@ -68,7 +68,7 @@ final class Members<T extends Record> {
         return fields.size();
     }
 
-    /** @throws BrokerException for a name that is not known */
+    /** @throws BrokerException if the name is unknown */
     int find(String path, String name) {
         int member = names.indexOf(Names.declared(name));
         if (member < 0) {

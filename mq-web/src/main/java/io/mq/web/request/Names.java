@@ -8,18 +8,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** How members and parameters are called: {@code deadLetter}, and {@code dead_letter} as in protobuf's JSON. */
+/** Resolves member and parameter names. As in protobuf's JSON mapping, {@code dead_letter} means {@code deadLetter}. */
 final class Names {
 
     private static final Pattern SNAKE_CASE = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)+");
     private static final Pattern UNDERSCORE_AND_LETTER = Pattern.compile("_([a-z0-9])");
 
-    /** As much of an unknown name as is told. */
+    /** Error messages truncate an unknown name to this length. */
     private static final int CHARS_MAX = 100;
 
     private Names() {}
 
-    /** The name as it is declared, of either spelling; any other name as it is. */
+    /** Converts snake case to camel case, and returns any other name unchanged. */
     static String declared(String name) {
         return name.indexOf('_') >= 0 && SNAKE_CASE.matcher(name).matches()
                 ? UNDERSCORE_AND_LETTER
@@ -29,10 +29,10 @@ final class Names {
     }
 
     /**
-     * Refuses a name that nobody has declared.
+     * Creates the error for an undeclared name.
      *
-     * @param parent what the name stands in, with a dot at its end, or nothing
-     * @param suggested those among which the nearest is looked for: the known ones, and those of the objects in them
+     * @param parent the path of the enclosing object with a trailing dot, or empty
+     * @param suggested the candidates for the closest match: the known names and those of nested objects
      */
     static BrokerException unknown(
             String parent, String unknown, Collection<String> known, Collection<String> suggested) {
@@ -40,12 +40,12 @@ final class Names {
         String nearest = NearestName.find(name, suggested, Integer.MAX_VALUE).orElseThrow();
         return BrokerException.of(
                 Reason.INVALID_FIELD,
-                "%s is not known here; the nearest is %s, of: %s"
+                "%s is not known here; the closest match is %s; valid names: %s"
                         .formatted(parent + name, parent + nearest, String.join(", ", known)),
                 Map.of("field", parent + name, "nearest", parent + nearest));
     }
 
-    /** Refuses a name where there are none, and says why. */
+    /** Creates the error for a parameter in a request that accepts none. */
     static BrokerException unexpected(String unknown, String reason) {
         return Field.invalid(told(unknown), "is not known here: " + reason);
     }

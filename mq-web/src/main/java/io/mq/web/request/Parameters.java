@@ -32,12 +32,12 @@ public class Parameters implements ParamConverterProvider {
     private record Reader<T>(Field field, boolean hasDefault) implements ParamConverter<T> {
 
         @Override
-        @SuppressWarnings("unchecked") // A field reads its type.
+        @SuppressWarnings("unchecked") // Field.read returns a value of the field's type.
         public T fromString(String text) {
             if (text == null) {
                 return (T) field.absent();
             }
-            // ?pageSize=&pageToken= comes from forms that nobody has filled in.
+            // A form with blank fields sends ?pageSize=&pageToken=, which selects the defaults.
             return text.isEmpty() && hasDefault && field.type() != String.class
                     ? null
                     : (T) field.read(Form.TEXT, text);

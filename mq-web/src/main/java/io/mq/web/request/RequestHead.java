@@ -19,16 +19,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Reads a request's query and headers before a resource is looked for, and gives parameters their declared names. */
+/** Checks and normalizes a request's headers and query parameter names before resource matching. */
 @Provider
 @PreMatching
 @Priority(Priorities.HEADER_DECORATOR)
 public class RequestHead implements ContainerRequestFilter {
 
-    /** The names of the query's parameters as the client wrote them, one for each time that it gave one. */
+    /** The request property with the query parameter names as the client spelled them, including duplicates. */
     static final String NAMES = "io.mq.web.parameter-names";
 
-    /** Errors have this type whatever a client accepts, and some name nothing else where a success has no body. */
+    /**
+     * Ignored in Accept: errors always have this type, and some clients list only this type if a success has no body.
+     */
     private static final String ERRORS = "application/problem+json";
 
     @Override
@@ -67,17 +69,18 @@ public class RequestHead implements ContainerRequestFilter {
         String coding = request.getHeaderString(HttpHeaders.CONTENT_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("identity") && request.hasEntity()) {
             throw new NotSupportedException(
-                    "Content-Encoding %s is not taken; send the body as it is".formatted(Field.shown(coding)));
+                    "Content-Encoding %s is not supported; send the body uncompressed".formatted(Field.shown(coding)));
         }
         if (request.getMediaType() == null) {
-            // Source: RFC 9110, 8.3. Without a type, a missing body would count as one of any type.
+            // Source: RFC 9110, 8.3. Without a Content-Type, a missing body would match any media type.
             request.getHeaders().putSingle(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_OCTET_STREAM);
         }
     }
 
     /**
-     * Leaves types and weights of what the client accepts, and nothing of what cannot be read. JAX-RS would answer with the
-     * letters and parameters as they are there, and find nobody who writes {@code APPLICATION/JSON}, or promise a charset.
+     * Reduces Accept to lower-case types and weights, and removes the header if it is malformed. JAX-RS copies case and
+     * parameters to the response, so it would find no writer for {@code APPLICATION/JSON}, or declare the wrong
+     * charset.
      */
     private static void simplifyWish(ContainerRequestContext request) {
         String wish = "";
@@ -87,7 +90,7 @@ public class RequestHead implements ContainerRequestFilter {
                     .filter(type -> !type.startsWith(ERRORS))
                     .collect(Collectors.joining(","));
         } catch (ProcessingException | IllegalArgumentException e) {
-            // Nobody can tell what is wished for.
+            // A malformed Accept header is ignored.
         }
         if (wish.isEmpty()) {
             request.getHeaders().remove(HttpHeaders.ACCEPT);

@@ -7,7 +7,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** The path or the query of a request, as it is encoded. Source: RFC 3986, 2.1. */
+/** Validates the percent-encoding of a request's path or query. Source: RFC 3986, 2.1. */
 public final class Target {
 
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7F]");
@@ -15,12 +15,12 @@ public final class Target {
     private Target() {}
 
     /**
-     * Encodes the bytes that a client has sent as they are, and checks that all can be decoded, so that nobody puts other
-     * characters in their place.
+     * Percent-encodes raw non-ASCII bytes and checks that the result decodes, so that no later step substitutes
+     * characters.
      *
      * @param place {@code path} or {@code query}
-     * @param sent with a character for each byte
-     * @throws BrokerException where a {@code %} lacks its two digits, or the bytes are no UTF-8
+     * @param sent the received text, with one character per byte
+     * @throws BrokerException if a {@code %} lacks its two digits, or the bytes are not valid UTF-8
      */
     public static String encoded(String place, String sent) {
         String encoded = NOT_ASCII
@@ -32,9 +32,9 @@ public final class Target {
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             return encoded;
         } catch (IllegalArgumentException e) {
-            throw Field.invalid(place, "has a % without two hexadecimal digits; write %25 for the sign itself");
+            throw Field.invalid(place, "has a % without two hexadecimal digits; write %25 for a literal percent sign");
         } catch (CharacterCodingException e) {
-            throw Field.invalid(place, "has bytes that are no UTF-8; write ä as %C3%A4, for example");
+            throw Field.invalid(place, "has bytes that are not valid UTF-8; write ä as %C3%A4, for example");
         }
     }
 }

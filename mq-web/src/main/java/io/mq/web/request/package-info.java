@@ -1,2 +1,2 @@
-/** What requests say: the one place that reads paths, queries and bodies, and that refuses what it does not know. */
+/** Parses and validates the paths, queries and bodies of requests, and rejects unknown input. */
 package io.mq.web.request;
