@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster under load loses its leader in several ways. {@code ./mq chaos --nodes 3} is the same for more rounds and faults. */
+/** A cluster under load loses its leader in several ways. {@code ./mq chaos --nodes 3} runs more rounds and faults. */
 class ChaosClusterIT {
 
     private static final int NODES = 3;

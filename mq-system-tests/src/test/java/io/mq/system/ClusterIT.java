@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A single node grows into a cluster with one shard. Any node serves consumers, and the loss of the leader loses nothing. */
+/**
+ * A single node grows into a cluster with one shard. Any node serves consumers, and the loss of the leader loses
+ * nothing.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT extends ConsumersContract {
 
@@ -59,7 +62,7 @@ class ClusterIT extends ConsumersContract {
         return read;
     }
 
-    /** A cluster refuses while it elects a leader. */
+    /** Retries the drain, because a cluster refuses requests during an election. */
     private static void drainAndResumeByCommand(TestShell mq, String nodeId) {
         await().atMost(SOON)
                 .untilAsserted(() -> mq.run("cluster drain " + nodeId).ok());
@@ -90,7 +93,7 @@ class ClusterIT extends ConsumersContract {
         publishUntilTaken(follower, "after");
         acknowledged.add("after");
 
-        // What was sent again while nobody led may be there twice, since it had no number.
+        // The producer is not idempotent, so a message that was retried during the election may be duplicated.
         assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
         assertThat(read(follower, acknowledged.size())).contains("after");
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three servers on this machine that are to form a cluster; none runs at first. */
+/** Three local servers that are configured as a cluster. The test launches each of them. */
 final class ClusterServers implements AutoCloseable {
 
     /** Servers that boot at once on two cores take half a minute each, and longer beside other tests. */
@@ -21,13 +21,13 @@ final class ClusterServers implements AutoCloseable {
 
     static final int SIZE = 3;
 
-    /** With the default, a loaded machine causes elections that no test has asked for. */
+    /** With the default timeout, a loaded machine causes spurious elections. */
     private static final String ELECTION_TIMEOUT = "2s";
 
     private final List<ServerOptions> options = new ArrayList<>();
     private final List<ServerProcess> servers = new ArrayList<>();
 
-    /** @param arguments of all of them, beside those that make them a cluster */
+    /** Configures the nodes, and appends {@code arguments} to the command line of each. */
     ClusterServers(Path directory, String... arguments) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < SIZE; i++) {
@@ -36,7 +36,7 @@ final class ClusterServers implements AutoCloseable {
         String seeds =
                 String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
         for (int i = 0; i < SIZE; i++) {
-            // The same addresses in all lives of a node.
+            // A node keeps its addresses across restarts.
             List<String> own = List.of(
                     "--addr", "127.0.0.1:" + Ports.free(),
                     "--http-addr", "127.0.0.1:" + Ports.free(),
@@ -77,7 +77,7 @@ final class ClusterServers implements AutoCloseable {
         }
     }
 
-    /** Kills all that still run. */
+    /** Kills all running servers. */
     @Override
     public void close() {
         servers.forEach(ServerProcess::kill);

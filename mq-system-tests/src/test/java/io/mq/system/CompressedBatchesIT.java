@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A topic that has compressed batches validated, on the real server with the libraries that it brings. */
+/** Tests the validation of compressed batches on the real server, with its bundled compression libraries. */
 @ExtendWith(SharedServer.class)
 class CompressedBatchesIT {
 
@@ -78,7 +78,10 @@ class CompressedBatchesIT {
         }
     }
 
-    /** Batches that are not compressed as they claim leave the topic empty. {@link RestartIT} calls this around a restart. */
+    /**
+     * Asserts that batches with invalid compressed data are refused and not stored. {@link RestartIT} calls this before
+     * and after a restart.
+     */
     static void assertRefused(MqClient client, TestClient calls) {
         for (Compression codec : List.of(Compression.LZ4, Compression.ZSTD)) {
             assertThatThrownBy(() -> publish(calls, notCompressed(codec)))

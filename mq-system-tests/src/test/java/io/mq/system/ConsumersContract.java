@@ -50,7 +50,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the reference says of consumers holds at each node, whoever leads what. Each test asks the next node for what it checks. */
+/**
+ * Tests the documented consumer behavior at each node, regardless of leadership. Each test verifies its results through
+ * the next node.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConsumersContract {
 
@@ -58,7 +61,7 @@ abstract class ConsumersContract {
 
     Servers servers;
 
-    /** Of the test's own topic, and of its group. */
+    /** The name of the current test's topic and group. */
     String name;
 
     private int tests;

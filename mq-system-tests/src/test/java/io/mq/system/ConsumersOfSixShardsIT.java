@@ -57,7 +57,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
         }
     }
 
-    /** Names of groups, one at home in each shard. */
+    /** Returns one group name for each shard, chosen so that the shard's leader is the group coordinator. */
     private static List<String> groups(String prefix) {
         return IntStream.range(0, SHARDS)
                 .mapToObj(shard -> IntStream.iterate(0, i -> i + 1)
@@ -68,7 +68,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
                 .toList();
     }
 
-    /** Nothing is committed, so a partition that was assigned anew would begin with its first message. */
+    /** Nothing is committed, so a reassigned partition would be redelivered from its first message. */
     @Test
     @Order(Integer.MAX_VALUE)
     void lossOfANodeEndsNoOtherNodesStreamAndHasNothingSentAgain() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that is really full: a small file system of its own, which only root can mount. */
+/** Fills a real file system. The tests need root to mount it. */
 class DiskFullIT {
 
     private static final int DISK_FULL = 8;
@@ -55,7 +55,7 @@ class DiskFullIT {
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 
-    /** The application server unpacks itself elsewhere: only data shall fill this disk. */
+    /** Links the unpacked runtime to another directory, so that only data fills the disk. */
     private ServerOptions options(String freeBytesMin) throws IOException {
         Path data = disk.resolve("data");
         Path runtime = Files.createDirectories(directory.resolve("runtime"));
@@ -82,7 +82,7 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
-            // A fast producer is stopped before the mark, and the next checkpoints give journal files back.
+            // A fast producer is stopped before the free-space threshold, and later checkpoints release journal files.
             await().atMost(Tail.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
@@ -113,7 +113,7 @@ class DiskFullIT {
         }
     }
 
-    /** Answers how many bytes it took to leave no more than these free. */
+    /** Fills the disk until at most {@code freeBytes} remain, and returns the number of bytes written. */
     private int fillUpTo(int freeBytes) throws IOException {
         int bytes = Math.toIntExact(Math.max(0, Files.getFileStore(disk).getUsableSpace() - freeBytes));
         Files.write(disk.resolve("ballast"), new byte[bytes], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -149,12 +149,12 @@ class DiskFullIT {
                 assertThat(full.awaitExit(Tail.SOON)).as(notReady.getMessage()).contains(DISK_FULL);
                 return;
             }
-            // Long enough for several checkpoints and retention runs to meet the full disk.
+            // This is long enough for several checkpoints and retention runs on the full disk.
             assertThat(full.awaitExit(Duration.ofSeconds(3)).orElse(0)).isIn(0, DISK_FULL);
         }
     }
 
-    /** Answers how many messages were acknowledged. */
+    /** Returns the number of acknowledged messages. */
     private static long publishUntilRefused(TestClient client) {
         for (long acknowledged = 0; ; acknowledged++) {
             try {

@@ -9,7 +9,7 @@ final class DoomedConsumer {
 
     private DoomedConsumer() {}
 
-    /** @return the attempt of the message that a new process held when it got kill -9 */
+    /** Starts the process, kills it once it holds a message, and returns that delivery's attempt number. */
     static int killAtDelivery(String address, TestQueue queue) throws IOException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

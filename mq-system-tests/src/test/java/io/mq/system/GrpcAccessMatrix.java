@@ -30,7 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Tries every RPC with each kind of credentials. The server needs a topic "orders" with a message, and loses it. */
+/**
+ * Tries every RPC with each kind of credentials. The server needs a topic "orders" with a message; the last call
+ * deletes it.
+ */
 final class GrpcAccessMatrix {
 
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -126,7 +129,7 @@ final class GrpcAccessMatrix {
         return (Q) request;
     }
 
-    /** OK at the call's first response, or its status if there is none. */
+    /** Returns OK at the call's first response, or the final status if there is no response. */
     private <Q, A> Code call(MethodDescriptor<Q, A> method, String authorization) throws Exception {
         Metadata headers = new Metadata();
         if (authorization != null) {

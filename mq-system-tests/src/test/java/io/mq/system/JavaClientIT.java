@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** mq's own Java client against the real server. {@link RestartIT} and {@link StopIT} interrupt the server under it. */
+/** Tests the Java client against the real server. {@link RestartIT} and {@link StopIT} cover server restarts. */
 @ExtendWith(SharedServer.class)
 class JavaClientIT {
 
@@ -47,10 +47,10 @@ class JavaClientIT {
 
     private MqClient client;
 
-    /** With one partition. */
+    /** A topic with one partition. */
     private String topic;
 
-    /** With four, where a test creates it. */
+    /** The name for a topic with four partitions, which a test creates if needed. */
     private String wide;
 
     private String group;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What is recorded of the released versions, beside what there is. */
+/** Compares the current behavior with the recordings of released versions. */
 final class KeptPromises {
 
     private KeptPromises() {}
@@ -18,7 +18,7 @@ final class KeptPromises {
         return Path.of("released", release);
     }
 
-    /** @param found by the names of the files that it must not fall short of */
+    /** Asserts that each entry of {@code found} has all lines of the recorded file that its key names. */
     static void assertKept(String release, Map<String, Promises> found) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Map.Entry<String, Promises> each : found.entrySet()) {
@@ -28,7 +28,7 @@ final class KeptPromises {
         }
         assertThat(broken)
                 .as(
-                        "what the released version has promised and is no more; see CONTRIBUTING.md, What was released keeps working")
+                        "incompatibilities with the released version; see CONTRIBUTING.md, What was released keeps working")
                 .isEmpty();
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server is killed at random under load. {@code ./mq chaos} is the same for more rounds. */
+/** Kills the server at random moments under load. {@code ./mq chaos} runs more rounds. */
 class KillIT {
 
     private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 2);

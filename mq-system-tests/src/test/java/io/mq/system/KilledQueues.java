@@ -23,21 +23,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Queues in the midst of their work when the first node is killed. Each has partitions in all shards, so that node led some. */
+/**
+ * Queues that are busy when the first node is killed. Each has partitions in all shards, so that node leads some of
+ * them.
+ */
 final class KilledQueues {
 
-    /** Gives a cluster the counts of a single node, which takes a minute longer. */
+    /** Whether a cluster gets as many messages as a single node, which takes a minute longer. */
     private static final boolean IS_CLUSTER_FULL_SIZE = Boolean.getBoolean("mq.system.full-size");
 
     private static final int BATCH_MESSAGES = 5000;
     private static final int DELAYED_BATCH_MESSAGES = 20_000;
 
-    /** For each partition: a redrive of ten seconds. */
+    /** The number of dead letters per partition. Redriving them takes ten seconds. */
     private static final int DEAD = 20;
 
     private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
 
-    /** Whether the heap is measured. With fewer messages, its noise of some megabytes would hide what they take. */
+    /** Whether the heap is measured. With fewer messages, a few megabytes of noise would hide their memory use. */
     final boolean isFullSize;
 
     final int gapCount;
@@ -74,7 +77,7 @@ final class KilledQueues {
                 .toList());
     }
 
-    /** Returns when the node is back. */
+    /** Prepares the queues, kills the node, and returns when it has restarted. */
     static KilledQueues of(Servers servers) throws IOException {
         KilledQueues queues = new KilledQueues(servers);
         queues.run();
@@ -118,7 +121,7 @@ final class KilledQueues {
     private void delayMany() throws IOException {
         heapBytesWithoutDelayed = liveHeapBytes();
         PublishBatchRequest batch = TestQueue.batch(DELAYED_BATCH_MESSAGES).build();
-        // An election under this load leaves the outcome of some calls unknown; the count says what is missing.
+        // An election under this load leaves some outcomes unknown, so each retry resumes from the stored count.
         await().atMost(Duration.ofMinutes(5))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {

@@ -25,7 +25,7 @@ final class NumberedMessages {
         return IntStream.range(from, to).mapToObj(i -> "message " + i).toList();
     }
 
-    /** Sends all, a few at a time, so that the server is met in the middle of its work. */
+    /** Sends the messages without waiting, so that a fault can hit while they are in flight. */
     static List<CompletableFuture<Published>> send(Producer producer, int from, int to) {
         return texts(from, to).stream()
                 .map(text -> producer.send(Message.of(text)))

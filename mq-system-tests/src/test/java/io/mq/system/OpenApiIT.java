@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What {@code /openapi} says is what the server does: each operation is called as it is described, and answers so. */
+/** Calls every operation in {@code /openapi}, and validates each request and response against that document. */
 @ExtendWith(SharedServer.class)
 class OpenApiIT {
 

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a program of this machine has done, such as a client that others have written.
+ * The result of running an external program, such as curl.
  *
- * @param output what it printed, errors included
+ * @param output standard output and standard error
  */
 record ProgramRun(int status, String output) {
 
-    /** @param words separated by blanks */
+    /** Runs a command whose arguments are separated by spaces. */
     static ProgramRun in(Path directory, String words) throws IOException {
         Process process = new ProcessBuilder(List.of(words.split(" ")))
                 .directory(directory.toFile())

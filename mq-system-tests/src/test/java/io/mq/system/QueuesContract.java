@@ -40,13 +40,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What queue groups promise, first the ten cases that other brokers have failed. Each call goes to the next node. It extends the
- * contract of log groups in order to share its servers.
+ * Tests the guarantees of queue groups, starting with ten cases that other brokers have failed. Calls rotate through
+ * the nodes. The class extends the contract of log groups in order to share its servers.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class QueuesContract extends ConsumersContract {
 
-    /** These tests share one kill, when the others are through. */
+    /** Tests with this order run after the others and share one kill. */
     private static final int AFTER_THE_KILL = Order.DEFAULT + 1;
 
     private TestQueue queue;
@@ -169,7 +169,7 @@ abstract class QueuesContract extends ConsumersContract {
     void ofABatchOfFiftyWithOneCrasherExactlyOneDies() {
         allowAttempts(5);
         queue.publish(0, batch(50));
-        // Whoever gets the crasher settles nothing of its batch. The short lease only saves the wait.
+        // A worker that gets the poison message settles nothing in its batch. The short lease only speeds up the test.
         Settlement.Builder crash = as(Action.RENEW).setDelay(millis(100));
         List<Message> all = queue.receive();
         assertThat(all).hasSize(50);
@@ -279,7 +279,7 @@ abstract class QueuesContract extends ConsumersContract {
         at.assertThrough(messages.size(), 0);
     }
 
-    /** After the others, so that the workers' leases have run out meanwhile. */
+    /** This test runs after the others, so that the workers' leases have expired. */
     @Test
     @Order(AFTER_THE_KILL + 1)
     void unreliableWorkersLoseNothingAtTheKillAndKeepTheOrderOfKeys() throws IOException {

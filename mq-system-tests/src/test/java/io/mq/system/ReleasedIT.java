@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the released versions had stored is all there, and what programs use of it is as it was. */
+/** Tests that this version reads all data of the released versions and keeps their interfaces compatible. */
 class ReleasedIT {
 
     @TempDir
@@ -67,7 +67,8 @@ class ReleasedIT {
                 queue.assertThrough(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
             });
 
-            // The released version has left dead letters with one partition, for a topic with three.
+            // In the released version's data, the dead-letter topic has one partition although its source topic has
+            // three.
             assertThat(queue.deadLetters(0)).hasSize(formerLetters.size() + 1).containsAll(formerLetters);
             assertThat(rejected)
                     .allSatisfy(message -> assertThat(queue.deadLetters(message.getPartition()))

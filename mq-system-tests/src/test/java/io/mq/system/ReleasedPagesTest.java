@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of their own hold these pages to the code. */
+/** Compares the reference pages with those of the released versions. Other tests compare the pages with the code. */
 class ReleasedPagesTest {
 
     @ParameterizedTest

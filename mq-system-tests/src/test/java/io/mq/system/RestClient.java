@@ -11,7 +11,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** HTTP as any client speaks it. */
+/** A plain HTTP client for the REST API. */
 final class RestClient implements Closeable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -57,7 +57,7 @@ final class RestClient implements Closeable {
         return request.build();
     }
 
-    /** Nothing to close; tests hold it like the other clients. */
+    /** Does nothing. It lets tests use this class in try-with-resources, like the other clients. */
     @Override
     public void close() {}
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The REST interface, from outside. */
+/** Tests the REST API of the real server. */
 @ExtendWith(SharedServer.class)
 class RestIT {
 
@@ -193,7 +193,7 @@ class RestIT {
                 .isEmpty();
     }
 
-    /** A server that gave each a thread would answer the bystander only after it had closed their connections. */
+    /** A server with a thread per sender would answer the GET only after it had closed the senders' connections. */
     @Test
     void moreClientsSendSlowlyThanThereAreThreads() throws Exception {
         create("slow", 1);

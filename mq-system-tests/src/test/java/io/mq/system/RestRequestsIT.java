@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The whole server keeps the contract of requests, also where its parts would answer before the resources do. */
+/** Runs the request contract on the real server, where the container may respond before a resource is reached. */
 @ExtendWith(SharedServer.class)
 class RestRequestsIT extends RequestsContract {
 

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Clients are in the middle of their work when the server gets kill -9. All tests share that one kill and the restart after it. */
+/**
+ * Clients are in the middle of their work when the server gets kill -9. All tests share that one kill and the restart
+ * after it.
+ */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestartIT {
@@ -53,7 +56,7 @@ class RestartIT {
     private Producer idleProducer;
     private Consumer consumer;
 
-    /** Takes so many messages and no more. */
+    /** A group member that accepts at most {@code messagesMax} messages. */
     private static final class Member implements ClientResponseObserver<SubscribeRequest, Message> {
 
         private final int messagesMax;

@@ -42,7 +42,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that {@code mq secure} has set up: they use only TLS, with clients and with each other, and require sign-in. */
+/**
+ * Three nodes that {@code mq secure} has set up: they use only TLS, with clients and with each other, and require
+ * sign-in.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SecureClusterIT {
@@ -67,7 +70,7 @@ class SecureClusterIT {
         SecuredDirectory.secure(cluster.options(1), "--authority", authority);
         SecuredDirectory.secure(cluster.options(2), "--authority", authority);
         Files.copy(administrator.authorities().orElseThrow(), files.file("ca.pem"));
-        // The administrator comes as in the Kubernetes manifests: all nodes are given one file, which stays.
+        // As in the Kubernetes manifests, all nodes read the first administrator from one file, which is not deleted.
         secret = Files.move(securityFile(0, "first-administrator.properties"), directory.resolve("secret"));
         for (int i = 0; i < SIZE; i++) {
             cluster.set(i, "mq.access.first-administrator-file", secret.toString());
@@ -127,7 +130,7 @@ class SecureClusterIT {
         assertNewPasswordEndsStreams();
     }
 
-    /** A node that does not lead changes and lists users, too. */
+    /** Asserts that a node can create and list users, even if it is a follower. */
     private static void assertAdministers(ServerProcess server, Login login) throws Exception {
         String name = "user" + server.pid();
         HttpRequest create = login.request(URI.create(server.httpUrl() + "/api/v1/access/users"))
@@ -139,7 +142,7 @@ class SecureClusterIT {
         assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
     }
 
-    /** There are streams through each node, of which two do not lead the topic's partition. */
+    /** Opens streams through all nodes, two of which do not lead the topic's partition. */
     private void assertNewPasswordEndsStreams() throws Exception {
         List<TestClient> clients = new ArrayList<>();
         try {
@@ -165,7 +168,7 @@ class SecureClusterIT {
         }
     }
 
-    /** As a new user; adds the clients to {@code clients}. */
+    /** Creates a user, subscribes as that user at every node, and adds the new clients to {@code clients}. */
     private List<Tail<SubscribeRequest, Message>> subscribeEverywhere(String user, List<TestClient> clients)
             throws Exception {
         change(
@@ -191,14 +194,14 @@ class SecureClusterIT {
         return tails;
     }
 
-    /** Writes an authority of {@code mq secure} as the files with which openssl signs. */
+    /** Exports a CA of {@code mq secure} as PEM files, so that openssl can sign with it. */
     private void exportAuthority(String name) throws IOException, InterruptedException {
         String export = "pkcs12 -in authority/%s.p12 -passin file:authority/password ".formatted(name);
         files.run(export + "-nokeys -out %s.pem".formatted(name));
         files.run(export + "-nocerts -nodes -out %s.key".formatted(name));
     }
 
-    /** Replaces a node's file in one step. */
+    /** Atomically replaces a node's certificate file. */
     private void install(String certificate, int node, String name) throws IOException {
         Path next = files.join("next", certificate + ".key", certificate + ".pem");
         Files.move(next, securityFile(node, name), StandardCopyOption.ATOMIC_MOVE);
@@ -238,7 +241,7 @@ class SecureClusterIT {
                         .contains("subject=CN = " + subject));
     }
 
-    /** No call is tried twice: each has to succeed, with the next offset. */
+    /** Publishes without retries. Each call must succeed and return the next offset. */
     private long publishUntil(AtomicBoolean isOver, TestClient client, String topic) {
         try (client) {
             client.createTopic(topic, 1);

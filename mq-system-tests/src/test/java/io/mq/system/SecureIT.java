@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code mq secure}, and the node that starts in the directory afterwards. */
+/** Tests {@code mq secure} and a node that runs on the secured directory. */
 class SecureIT {
 
     @TempDir
@@ -64,7 +64,7 @@ class SecureIT {
         }
     }
 
-    /** Has the administrator change something below {@code /api/v1/}. */
+    /** Sends a request to a path below {@code /api/v1/}, and asserts that it succeeds. */
     static void change(ServerProcess server, Login login, String method, String path, String json) throws Exception {
         HttpRequest request = login.request(URI.create(server.httpUrl() + "/api/v1/" + path))
                 .header("Content-Type", "application/json")
@@ -253,7 +253,7 @@ class SecureIT {
         }
     }
 
-    /** A name with a line break in it makes no header of an answer, no line of the log and no row of the audit. */
+    /** Asserts that a line break in a name cannot inject a response header, a log line or an audit row. */
     private static void assertNamesForgeNoLines(ServerProcess server, Login login) throws Exception {
         URI user = URI.create(server.httpUrl() + "/api/v1/access/users/x%0D%0AForged:%20yes%1B");
         HttpResponse<String> refusal =

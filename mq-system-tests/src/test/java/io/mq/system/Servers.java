@@ -36,7 +36,7 @@ final class Servers implements AutoCloseable {
         return new Servers(List.of(ServerProcess.start(options)), List.of(options), 1);
     }
 
-    /** Three nodes, of which the last leads nothing and the others as much as each other. */
+    /** Starts three nodes. The last is drained, and the other two share the leadership evenly. */
     static Servers cluster(Path directory, int shards) throws IOException {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
@@ -50,7 +50,10 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /** Three nodes with one shard. The first has been a single node, in the subdirectory {@code n0}. */
+    /**
+     * Starts three nodes with one shard. The first uses the data of a former single node in the subdirectory
+     * {@code n0}.
+     */
     static Servers grown(Path directory) throws IOException {
         ClusterServers cluster = new ClusterServers(directory);
         try {
@@ -88,7 +91,7 @@ final class Servers implements AutoCloseable {
                 .until(() -> rest(0).json("POST", "/api/v1/cluster/" + path, "").statusCode(), status -> status == 200);
     }
 
-    /** How many shards a node leads. */
+    /** Returns the number of shards that a node leads. */
     private long led(int node) throws IOException, InterruptedException {
         return Pattern.compile("\"leader\":\"n%d\"".formatted(node))
                 .matcher(rest(0).get("/api/v1/cluster").body())
@@ -100,7 +103,7 @@ final class Servers implements AutoCloseable {
         return processes.size();
     }
 
-    /** @param node counted round */
+    /** Returns the client of a node. The number wraps around at the node count. */
     TestClient client(int node) {
         return clients.get(node % count());
     }
@@ -121,13 +124,15 @@ final class Servers implements AutoCloseable {
         return processes.get(node % count()).grpcAddress();
     }
 
-    /** A topic and a group of one name, with each call at the next node. */
+    /** Returns a queue whose topic and group have the same name, and whose calls rotate through the nodes. */
     TestQueue queue(String name) {
         AtomicInteger next = new AtomicInteger();
         return new TestQueue(() -> client(next.getAndIncrement()), name, name);
     }
 
-    /** The collection may stop the node for long enough to cost it its shards, so this waits until it has them back. */
+    /**
+     * The full GC may pause the node long enough to lose leadership, so this waits until leadership is balanced again.
+     */
     long liveHeapBytes(int node) throws IOException {
         long bytes = processes.get(node).liveHeapBytes();
         if (shards > 1) {
@@ -136,7 +141,7 @@ final class Servers implements AutoCloseable {
         return bytes;
     }
 
-    /** Returns when a node that was killed leads its share again. */
+    /** Restarts a killed node, and waits until it leads its share of the shards. */
     void startAgain(int node) throws IOException {
         processes.set(node, ServerProcess.launch(options.get(node)));
         ClusterServers.awaitMember(processes.get(node));

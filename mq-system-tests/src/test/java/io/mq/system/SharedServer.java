@@ -21,8 +21,9 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A single node that the test classes of one JVM use one after the other, because a boot takes longer than most classes. Each
- * class finds it running, without topics and groups. A test may stop or kill it; it restarts with the same data and ports.
+ * A single node that the test classes of one JVM use one after the other, because a boot takes longer than most
+ * classes. Each class finds it running, without topics and groups. A test may stop or kill it; it restarts with the
+ * same data and ports.
  *
  * <p>Its log is {@code server.err} in a directory {@code target/shared-server…}.
  */
@@ -31,8 +32,8 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     static final int MESSAGE_BYTES_MAX = 100_000;
 
     /**
-     * Awkward on purpose, like files that people write: UTF-16, CRLF, quotes, a variable, and a name that needs escaping in
-     * a URL. {@link RestartIT} checks that the node follows it.
+     * Awkward on purpose, like files that people write: UTF-16, CRLF, quotes, a variable, and a name that needs
+     * escaping in a URL. {@link RestartIT} checks that the node follows it.
      */
     private static final String CONFIGURATION = "\uFEFFmq.data-dir = \"${PLACE}/Größe & mehr %20\"\r\n";
 

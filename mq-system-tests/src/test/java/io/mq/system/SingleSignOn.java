@@ -14,7 +14,7 @@ import org.jose4j.jwt.JwtClaims;
 import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
-/** Makes JWTs with a key of its own, and with another library than the one that checks them. */
+/** Issues JWTs with its own key. It uses a different library from the one with which the server verifies them. */
 final class SingleSignOn {
 
     private static final String ISSUER = "https://sso.invalid";
@@ -27,7 +27,7 @@ final class SingleSignOn {
         key.setKeyId("key");
     }
 
-    /** Writes the public key, and answers the settings of a server that takes its tokens. */
+    /** Writes the public key, and returns the server settings that accept this issuer's tokens. */
     Map<String, String> publishTo(Path file) throws IOException {
         Files.writeString(file, new JsonWebKeySet(key).toJson(OutputControlLevel.PUBLIC_ONLY));
         return Map.of(

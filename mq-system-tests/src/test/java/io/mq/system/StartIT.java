@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What keeps a node from starting is one line on the error output, an exit status of its own, and no change on disk. */
+/** Tests that each startup failure prints one error line, has a specific exit status, and changes nothing on disk. */
 class StartIT {
 
     private static final int BAD_CONFIGURATION = 2;
@@ -67,7 +67,7 @@ class StartIT {
 
     @Test
     void aTakenGrpcPortIsNamed() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
 
             assertRefused(
@@ -79,7 +79,7 @@ class StartIT {
 
     @Test
     void aTakenHttpPortIsNamed() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
 
             assertRefused(
@@ -152,7 +152,7 @@ class StartIT {
         assertThat(tree()).isEqualTo(before);
     }
 
-    /** All files below the directory with what tells a change; the databases and servers below it have files of their own. */
+    /** Returns a fingerprint of each file, except for the log, the unpacked runtime and the checkpoint database. */
     private Map<String, String> tree() throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(directory)) {

@@ -18,6 +18,7 @@ import io.mq.proto.SubscribeRequest;
 import io.mq.system.process.ServerProcess;
 import io.mq.web.RawHttp;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -36,8 +37,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * SIGTERM: the node finishes what it has begun, tells its clients, and leaves nothing to recover. All tests share one stop and
- * the start after it.
+ * On SIGTERM, the node completes the calls in flight, notifies its clients, and leaves nothing to recover. All tests
+ * share one stop and restart.
  */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -49,7 +50,7 @@ class StopIT {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final AtomicInteger acknowledged = new AtomicInteger();
@@ -69,7 +70,7 @@ class StopIT {
 
     @BeforeAll
     void stopAndStart() throws Exception {
-        httpAddress = new InetSocketAddress("127.0.0.1", SharedServer.httpPort());
+        httpAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), SharedServer.httpPort());
         ServerProcess server = SharedServer.running();
         int earlierLogLength = server.errors().length();
         javaClient = MqClient.forTarget(server.grpcAddress()).build();
@@ -114,7 +115,7 @@ class StopIT {
         javaClient.close();
     }
 
-    /** A node that needs ten seconds to stop ends itself with another status. */
+    /** A node that takes ten seconds to stop halts with a nonzero status. */
     @Test
     void nodeStopsInTimeAndWithoutComplaint() {
         assertThat(exitStatus).contains(0);
@@ -131,7 +132,7 @@ class StopIT {
         assertThat(rest.get("/api/v1/topics/t").body()).contains("\"endOffset\":%d".formatted(1 + acknowledged.get()));
     }
 
-    /** A client would believe a 404. */
+    /** A 404 during shutdown would make a client believe that the resource does not exist. */
     @Test
     void requestsToANodeThatStopsAreAnsweredByItOrByNobody() {
         assertThat(statusesWhileStopping).isSubsetOf(NO_ANSWER, OK, UNAVAILABLE);

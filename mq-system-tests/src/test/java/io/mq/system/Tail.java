@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.awaitility.core.ConditionFactory;
 
-/** An open call that the server sends on: keeps what it is sent, and how it ends. */
+/** Records the responses and the final status of a streaming call. */
 final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
 
     static final Duration SOON = Duration.ofSeconds(90);
@@ -37,7 +37,7 @@ final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
         return tail;
     }
 
-    /** Returns when the server is ready. */
+    /** Opens a {@code Consume} stream and waits for its ready response. */
     static Tail<ConsumeRequest, ConsumeResponse> consume(TestClient client, ConsumeInit.Builder init) {
         Tail<ConsumeRequest, ConsumeResponse> tail = new Tail<>();
         client.async()
@@ -55,7 +55,7 @@ final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
         return atLeast(count, any -> true);
     }
 
-    /** Waits until so many of a kind have come, and answers all that have. */
+    /** Waits for at least {@code count} matching responses, and returns all that match. */
     List<A> atLeast(int count, Predicate<A> kind) {
         soon().untilAsserted(() -> assertThat(List.copyOf(received))
                 .as("the call's end: %s", end.getNow(null))
@@ -64,7 +64,7 @@ final class Tail<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
         return received.stream().filter(kind).toList();
     }
 
-    /** Ends the call in good order. */
+    /** Half-closes the call, and asserts that it ends with OK. */
     void finish() {
         call.onCompleted();
         assertThat(awaitEnd().getCode()).isEqualTo(Status.Code.OK);

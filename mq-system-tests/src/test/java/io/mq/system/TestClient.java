@@ -26,7 +26,7 @@ final class TestClient implements Closeable {
                 .build());
     }
 
-    /** @param channel closed with the client */
+    /** Creates a client that owns and closes the channel. */
     TestClient(ManagedChannel channel) {
         this.channel = channel;
     }

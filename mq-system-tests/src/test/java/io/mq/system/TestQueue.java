@@ -43,14 +43,14 @@ import java.util.function.Supplier;
 /**
  * The calls of one queue group in one topic.
  *
- * @param clients asked for each call
+ * @param clients supplies the client for each call
  */
 record TestQueue(Supplier<TestClient> clients, String topic, String group) {
 
     /** Longer than any test. */
     static final long HOUR_MILLIS = 3_600_000;
 
-    /** Of messages or settlements in one call. */
+    /** The maximum number of messages or settlements in one call. */
     static final int CALL_MAX = 1000;
 
     MessageQueueServiceBlockingStub calls() {
@@ -71,12 +71,12 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                 .setPayload(ByteString.copyFromUtf8("job"));
     }
 
-    /** To the first partition. */
+    /** Publishes to the first partition. */
     void publish(PublishRequest.Builder message) {
         calls().publish(message.setTopic(topic).setPartition(0).build());
     }
 
-    /** So many messages of one byte, without keys. */
+    /** Returns a batch of one-byte messages without keys. */
     static PublishBatchRequest.Builder batch(int count) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
         return PublishBatchRequest.newBuilder()
@@ -87,7 +87,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
         calls().publishBatch(batch.setTopic(topic).setPartition(partition).build());
     }
 
-    /** What a consumer that holds nothing is given within a second. */
+    /** Receives as a new consumer, waiting up to one second. */
     List<Message> receive() {
         return calls().receive(ReceiveRequest.newBuilder()
                         .setTopic(topic)
@@ -100,12 +100,12 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                 .getMessagesList();
     }
 
-    /** Receives until exactly so many have come. */
+    /** Receives exactly {@code count} messages. */
     List<Message> receive(int count) {
         return receive(count, some -> {});
     }
 
-    /** The same, and settles each as it comes. */
+    /** Receives exactly {@code count} messages, and settles them as they arrive. */
     List<Message> work(int count, Action action) {
         return receive(count, some -> settle(some, action));
     }
@@ -132,7 +132,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                         .setPrefetch(prefetch));
     }
 
-    /** Waits until a stream has brought so many, and answers all that it has. */
+    /** Waits until a stream has delivered at least {@code count} messages, and returns all of them. */
     static List<Message> leased(Tail<ConsumeRequest, ConsumeResponse> stream, int count) {
         return soon().until(
                         () -> stream.atLeast(1).stream()
@@ -164,7 +164,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
         settle(messages, as(action));
     }
 
-    /** Any number, all of which must succeed. */
+    /** Settles any number of messages, and asserts that each settlement succeeds. */
     void settle(List<Message> messages, Settlement.Builder how) {
         for (int from = 0; from < messages.size(); from += CALL_MAX) {
             List<Message> some = messages.subList(from, Math.min(messages.size(), from + CALL_MAX));
@@ -172,7 +172,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
         }
     }
 
-    /** Of a message in the first partition. */
+    /** Explains the state of a message in the first partition. */
     Explanation explain(long offset) {
         return calls().explainDelivery(ExplainDeliveryRequest.newBuilder()
                 .setTopic(topic)
@@ -197,7 +197,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                 .getQueues(0);
     }
 
-    /** The group has no backlog, and has come to these ends. */
+    /** Asserts that the group has no backlog and the given numbers of acked and dead messages. */
     void assertThrough(long acknowledged, long dead) {
         assertThat(figures())
                 .returns(
@@ -226,7 +226,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                 .getMessagesList();
     }
 
-    /** Sorted, so that two lists are equal where they have each message as often. */
+    /** Returns the sorted message ids, for comparisons that ignore order but not duplicates. */
     static List<String> ids(List<Message> messages) {
         return messages.stream().map(Message::getMessageId).sorted().toList();
     }

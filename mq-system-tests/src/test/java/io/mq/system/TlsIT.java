@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** gRPC and REST with TLS, as curl, openssl and gRPC's own client find them. */
+/** Tests TLS on gRPC and REST with curl, openssl and the gRPC Java client. */
 class TlsIT {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";
 
-    /** From a new file to the first connection that sees it. */
+    /** The time within which new connections must get a renewed certificate. */
     private static final Duration RENEWAL = Duration.ofSeconds(15);
 
     private static final int STREAMS = 1_000;
@@ -69,7 +69,7 @@ class TlsIT {
         }
     }
 
-    /** In one step, as tools that renew certificates do. */
+    /** Replaces the server's certificate atomically, as renewal tools do. */
     private static void show(String name) throws IOException {
         Files.copy(files.file(name), files.file("next"), StandardCopyOption.REPLACE_EXISTING);
         Files.move(files.file("next"), files.file("shown"), StandardCopyOption.ATOMIC_MOVE);
@@ -131,7 +131,7 @@ class TlsIT {
         files.certificate("far", signer, KEY, "extendedKeyUsage=clientAuth");
         files.certificate("near", "link1", KEY, "extendedKeyUsage=clientAuth");
 
-        // With TLS 1.2 the server finishes the handshake only once it has taken the client's certificate.
+        // With TLS 1.2, the server finishes the handshake only after it has accepted the client's certificate.
         String finished = "<<< .*Finished";
         for (String address : addresses()) {
             assertThat(openssl(address, "-alpn h2 -tls1_2 -msg -cert far.pem -key far.key -cert_chain long.chain")

@@ -7,7 +7,7 @@ import io.mq.proto.FetchResponse;
 import io.mq.proto.RecordBatch;
 import java.util.Iterator;
 
-/** Helps with calls of the generated stubs. */
+/** Helpers for calls through the generated gRPC stubs. */
 public final class Calls {
 
     private Calls() {}
@@ -19,7 +19,7 @@ public final class Calls {
                 .build();
     }
 
-    /** The stored form of a batch is an answer of {@code Fetch} with that one batch. */
+    /** Converts a batch by parsing it: its stored form is a {@code Fetch} response with that one batch. */
     public static RecordBatch toProto(io.mq.batch.RecordBatch batch) {
         try {
             return FetchResponse.parseFrom(batch.bytes()).getBatches(0);
@@ -28,14 +28,14 @@ public final class Calls {
         }
     }
 
-    /** Reads the messages that a call has left when it ended: only reading them frees their buffers. */
+    /** Reads the remaining messages of a call that has ended, because only reading frees their buffers. */
     static void drain(Iterator<?> messages) {
         try {
             while (messages.hasNext()) {
                 var unused = messages.next();
             }
         } catch (StatusRuntimeException end) {
-            // The status with which the call ended.
+            // The iterator throws the call's final status after the last message.
         }
     }
 }

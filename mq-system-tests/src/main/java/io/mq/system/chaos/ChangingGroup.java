@@ -19,16 +19,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** A group of mq's own consumers, of which one stays while the others come and go, through all lives of the servers. */
+/**
+ * A group of Java consumers that runs across server restarts. One member stays, and the others keep joining and
+ * leaving.
+ */
 final class ChangingGroup implements Closeable {
 
     private static final int VISITORS = 2;
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Between two commits. */
+    /** The simulated processing time between two commits. */
     private static final Duration WORK = Duration.ofSeconds(1);
 
-    /** Of a visit, and of the time between two: some end during a fault, some outlast it. */
+    /**
+     * The longest time that a member stays in the group or out of it. Some leave during a fault, and some outlast it.
+     */
     private static final int VISIT_MILLIS_MAX = 8000;
 
     private final MqClient client;
@@ -44,7 +49,7 @@ final class ChangingGroup implements Closeable {
         this.findings = findings;
     }
 
-    /** @param addresses where all lives of the servers listen */
+    /** Starts the client. The servers must keep their addresses across restarts. */
     static ChangingGroup start(
             List<String> addresses, Login login, GroupLedger ledger, Findings findings, Random random) {
         ChangingGroup group =
@@ -90,16 +95,16 @@ final class ChangingGroup implements Closeable {
                 member.commit(consumer);
             }
         } catch (MqException e) {
-            findings.lost(1, "a member of %s reads no more: %s".formatted(ledger.group(), e));
+            findings.lost(1, "a member of %s stopped consuming: %s".formatted(ledger.group(), e));
         }
     }
 
-    /** Offsets that a member has read and is not known to have committed, [from, to). */
+    /** The offsets [from, to) that a member has read and is not known to have committed. */
     private record Read(long from, long to) {}
 
     private final class Member implements RebalanceListener {
 
-        /** By partition, since it was last assigned. */
+        /** The uncommitted offsets of each partition since its latest assignment. */
         private final Map<Integer, Read> uncommitted = new HashMap<>();
 
         @Override
@@ -135,7 +140,7 @@ final class ChangingGroup implements Closeable {
         }
     }
 
-    /** How often a member was given a partition. */
+    /** Returns the number of partition assignments so far. */
     long assignments() {
         return assignments.get();
     }

@@ -33,17 +33,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command line of the chaos run. */
+/** The {@code mq chaos} command. */
 @Command(
         name = "mq chaos",
         description =
-                "Kills a server with -9 again and again under load, and checks after each restart that everything it had acknowledged is there, once and in order. With --nodes 3, three servers are a cluster, and each round breaks something of it.",
+                "Repeatedly kills a server with kill -9 under load, and checks after each restart that all acknowledged messages are stored once and in order. With --nodes 3, the servers form a cluster, and each round injects one fault.",
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different on the nodes,",
-            "1 something was, 2 bad option, 3 a cluster did not come back although nothing was broken any more.",
-            "With --heavy: 0 all rounds were clean, 1 one was not, 2 bad option."
+            "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different between nodes,",
+            "1 a check failed, 2 invalid option, 3 the cluster did not recover after all faults were repaired.",
+            "With --heavy: 0 all rounds passed, 1 a round failed, 2 invalid option."
         },
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
@@ -52,34 +52,34 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final int HELP_WIDTH = 100;
 
     private static final String NEEDED =
-            "cuts need Linux, root and the program ip, slow the queue tbf of the program tc as well, and full-disk root, mkfs.ext4 and loop devices";
+            "network faults need Linux, root and ip; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices";
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "20",
-            description = "How often to break something. Default: 20.")
+            description = "Number of rounds, each with one fault. Default: 20.")
     private int rounds;
 
     @Option(
             names = "--servers",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Servers side by side, which share the rounds. Default: 1.")
+            description = "Number of independent servers that run in parallel and share the rounds. Default: 1.")
     private int servers;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Servers that make one cluster: 3 or 5. Default: 1, for a server without others.")
+            description = "Number of nodes in the cluster: 3 or 5. Default: 1, a single node.")
     private int nodes;
 
     @Option(
             names = "--shards",
             paramLabel = "N",
             defaultValue = "1",
-            description = "With --nodes: logs over which they spread what they hold. Default: 1.")
+            description = "With --nodes: number of shards. Default: 1.")
     private int shards;
 
     @Option(
@@ -87,7 +87,7 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "log",
             description =
-                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, come again after its ack, overtake one of its key or be dead twice. Default: log.")
+                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. Default: log.")
     private String consumers;
 
     @Option(
@@ -95,7 +95,7 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "With --nodes: more consumer groups, whose members come and go; none may miss a message or get one again that it has committed. Producers then send some 80 messages a second. Default: 0.")
+                    "With --nodes: number of additional consumer groups whose members keep joining and leaving. No group may miss a message or receive a committed one again. Limits the load to about 80 messages/s. Default: 0.")
     private int groups;
 
     @Option(
@@ -103,28 +103,28 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             split = ",",
             description =
-                    "With --nodes: what may happen, with commas between. Default: all that this machine lets happen.")
+                    "With --nodes: comma-separated faults to inject. Default: all that this machine supports.")
     private List<String> faults;
 
     @Option(
             names = "--upgrade-from",
             paramLabel = "JAR",
             description =
-                    "With --nodes: the built server of a released version. The nodes begin with it, and the first round restarts one after the other with this version.")
+                    "With --nodes: the server jar of a released version. The nodes start on it, and the first round is a rolling upgrade to this version.")
     private Path released;
 
     @Option(
             names = "--secure",
-            description = "Have TLS everywhere, and sign-in, as `mq secure` makes them; the clients come with both.")
+            description = "Use TLS and authentication for all servers and clients, as set up by `mq secure`.")
     private boolean isSecured;
 
     @Option(
             names = "--config",
             paramLabel = "KEY=VALUE",
-            description = "A setting that every server gets, as in mq.properties; may be given several times.")
+            description = "A setting for every server, as in mq.properties. May be repeated.")
     private Map<String, String> settings = Map.of();
 
-    @Option(names = "--seed", paramLabel = "S", description = "Repeats what was random in an earlier run.")
+    @Option(names = "--seed", paramLabel = "S", description = "Random seed, to repeat the choices of an earlier run.")
     private Long seed;
 
     @Option(names = "--json", description = "Print one line of JSON at the end instead of a table.")
@@ -133,10 +133,11 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Where the server keeps its data, which stays there. Default: a temporary directory.")
+            description = "Directory for the servers' data, which is kept after the run. Default: a temporary directory.")
     private Path directory;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    @SuppressWarnings("UnusedVariable") // picocli handles this option.
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
     private boolean isHelpWanted;
 
     /** Null without {@code --heavy}. */
@@ -161,9 +162,9 @@ public final class ChaosCommand implements Callable<Integer> {
                                 .map(kind -> "  %-17s %s".formatted(kind.text(), kind.description())),
                         Stream.of(
                                 "",
-                                "The last four need Linux, root and the program ip: each node is then in a network",
-                                "namespace of its own. full-disk needs root, mkfs.ext4 and loop devices: each node's",
-                                "data is then on a file system of its own."))
+                                "The last four need Linux, root and the ip command: each node then runs in its own network",
+                                "namespace. full-disk needs root, mkfs.ext4 and loop devices: each node then stores its",
+                                "data on its own file system."))
                 .flatMap(Function.identity());
     }
 
@@ -192,7 +193,7 @@ public final class ChaosCommand implements Callable<Integer> {
             for (String option :
                     List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw bad("--heavy has its own clients and faults; leave out " + option);
+                    throw bad("--heavy has its own clients and faults; omit " + option);
                 }
             }
             heavy.findProblem().ifPresent(problem -> {
@@ -200,33 +201,33 @@ public final class ChaosCommand implements Callable<Integer> {
             });
         }
         if (nodes != 1 && nodes != 3 && nodes != 5) {
-            throw bad("--nodes=%d: a cluster has 3 or 5 nodes; give one of these, or 1".formatted(nodes));
+            throw bad("--nodes=%d: use 3 or 5 for a cluster, or 1 for a single node".formatted(nodes));
         }
         if (nodes > 1 && servers > 1) {
-            throw bad("--servers are servers without a cluster, --nodes are a cluster's; give one of them");
+            throw bad("--servers runs independent servers and --nodes runs a cluster; use only one of them");
         }
         if (shards < 1 || (nodes == 1 && shards > 1)) {
-            throw bad("--shards=%d: a cluster has one or more, a single server one; give --nodes 3 as well"
+            throw bad("--shards=%d: must be at least 1, and more than 1 requires a cluster (--nodes 3)"
                     .formatted(shards));
         }
         if (released != null && (nodes == 1 || !Files.isRegularFile(released))) {
-            throw bad("--upgrade-from=%s: give the file mq-server.jar of a released version, and --nodes 3 as well"
+            throw bad("--upgrade-from=%s: requires the mq-server.jar of a released version, and a cluster (--nodes 3)"
                     .formatted(released));
         }
         if (groups < 0 || (nodes == 1 && groups > 0)) {
-            throw bad("--groups=%d: give 0 or more, and --nodes 3 as well".formatted(groups));
+            throw bad("--groups=%d: must be at least 0, and requires a cluster (--nodes 3)".formatted(groups));
         }
         if (released != null && isSecured) {
-            throw bad("--secure is for this version alone, --upgrade-from begins with another; give one of them");
+            throw bad("--secure supports only this version, so it cannot be combined with --upgrade-from");
         }
         if (!hasQueueWorkers() && !consumers.equals("log")) {
-            throw bad("--consumers=%s: there is no such kind; give log or queue".formatted(consumers));
+            throw bad("--consumers=%s: unknown kind; use log or queue".formatted(consumers));
         }
         if (hasQueueWorkers() && (groups > 0 || released != null)) {
-            throw bad("--groups and --upgrade-from are for log groups; leave them out, or --consumers queue");
+            throw bad("--groups and --upgrade-from require log groups, so they cannot be combined with --consumers queue");
         }
         if (nodes == 1 && faults != null) {
-            throw bad("--faults are those of a cluster, a single server is killed; give --nodes 3 as well");
+            throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
         }
     }
 
@@ -288,14 +289,14 @@ public final class ChaosCommand implements Callable<Integer> {
         }
     }
 
-    /** Those that were asked for, or all that are possible. */
+    /** Returns the requested faults, or by default all that this machine supports. */
     private List<FaultKind> faultKinds(Network network, PrintStream progress) {
         List<FaultKind> possible = FaultKind.possible(network);
         List<FaultKind> impossible = new ArrayList<>(List.of(FaultKind.values()));
         impossible.removeAll(possible);
         if (faults == null) {
             if (!impossible.isEmpty()) {
-                progress.printf("left out: %s; %s%n", texts(impossible), NEEDED);
+                progress.printf("skipped: %s; %s%n", texts(impossible), NEEDED);
             }
             return possible;
         }
@@ -309,7 +310,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         impossible.retainAll(asked);
         if (!impossible.isEmpty()) {
-            throw bad("--faults: %s cannot be had here; %s; become root or leave them out"
+            throw bad("--faults: this machine does not support %s; %s; run as root or omit these faults"
                     .formatted(texts(impossible), NEEDED));
         }
         return asked;
@@ -319,7 +320,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return kinds.stream().map(FaultKind::text).collect(Collectors.joining(","));
     }
 
-    /** Each server has a run of its own, with its own directory and seed. */
+    /** Runs the servers in parallel, each with its own directory and seed. */
     private List<ChaosReport> run(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
         ExecutorService runs = Executors.newFixedThreadPool(servers);
         try {

@@ -1,13 +1,12 @@
 package io.mq.system.chaos;
 
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a run did and found.
+ * The result of a chaos run on single nodes.
  *
- * @param unchecked acknowledged messages that retention deleted before they were looked for
- * @param recoveryMillis of each round, from the launch of the process to the first acknowledged message, without the check between
+ * @param unchecked acknowledged messages that retention deleted before they were checked
+ * @param recoveryMillis for each round, the time from process launch to the first acknowledgement, excluding the check
  */
 public record ChaosReport(
         int rounds,
@@ -17,10 +16,10 @@ public record ChaosReport(
         long duplicated,
         long reordered,
         QueueReport queue,
-        long[] recoveryMillis,
+        List<Long> recoveryMillis,
         long seed) {
 
-    /** Several runs side by side, as one. */
+    /** Combines the reports of parallel runs. */
     static ChaosReport sum(List<ChaosReport> runs, long seed) {
         return new ChaosReport(
                 runs.stream().mapToInt(ChaosReport::rounds).sum(),
@@ -30,18 +29,16 @@ public record ChaosReport(
                 runs.stream().mapToLong(ChaosReport::duplicated).sum(),
                 runs.stream().mapToLong(ChaosReport::reordered).sum(),
                 runs.stream().map(ChaosReport::queue).reduce(QueueReport.NONE, QueueReport::plus),
-                runs.stream()
-                        .flatMapToLong(run -> Arrays.stream(run.recoveryMillis))
-                        .toArray(),
+                runs.stream().flatMap(run -> run.recoveryMillis.stream()).toList(),
                 seed);
     }
 
-    /** Whether everything was there, once and in order. */
+    /** Returns whether the checks found no violation. */
     boolean isGood() {
         return lost == 0 && reordered == 0 && queue.isGood();
     }
 
-    /** One line for machines. */
+    /** Formats the report as one line of JSON. */
     String toJson() {
         return ("{\"rounds\": %d, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, \"reordered\": %d, "
                         + "%s\"recovery_ms\": {\"p50\": %d, \"max\": %d}, \"seed\": %d}")
@@ -58,28 +55,26 @@ public record ChaosReport(
                         seed);
     }
 
-    /** A table for people. */
     String toTable() {
         return """
                 rounds            %,15d
                 acknowledged      %,15d
                 lost              %,15d
-                unchecked         %,15d   deleted by retention before they were looked for
-                duplicated        %,15d   sent again because their outcome was unknown
+                unchecked         %,15d   deleted by retention before they were checked
+                duplicated        %,15d   retried because their outcome was unknown
                 reordered         %,15d
                 %srecovery          %,15d   ms from launch to the first acknowledgement, median
-                                  %,15d   ms at the most
+                                  %,15d   ms, maximum
                 seed              %15d""".formatted(
                 rounds, acknowledged, lost, unchecked, duplicated, reordered, queue.toTable(), median(), max(), seed);
     }
 
     private long median() {
-        long[] sorted = recoveryMillis.clone();
-        Arrays.sort(sorted);
+        long[] sorted = recoveryMillis.stream().mapToLong(Long::longValue).sorted().toArray();
         return sorted.length == 0 ? 0 : sorted[sorted.length / 2];
     }
 
     private long max() {
-        return Arrays.stream(recoveryMillis).max().orElse(0);
+        return recoveryMillis.stream().mapToLong(Long::longValue).max().orElse(0);
     }
 }

@@ -16,22 +16,25 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Rounds of one server's life: start, check what the life before has promised, load, kill. */
+/**
+ * A chaos run on a single node. Each round starts the server, checks what it acknowledged earlier, applies load and
+ * kills it.
+ */
 public final class ChaosRun {
 
-    /** How long a server works before it is killed. */
+    /** The longest time that a server runs under load before it is killed. */
     private static final int LIFE_MILLIS_MAX = 2000;
 
-    /** One round in so many kills the server while it starts. */
+    /** On average, one in this many rounds kills the server during startup. */
     private static final int EARLY_KILL_ODDS = 10;
 
-    /** As long as a start takes on a fast machine. */
+    /** The startup time on a fast machine. */
     private static final int START_MILLIS = 6000;
 
-    /** A check of all that is kept is due after so many rounds, and at the end. */
+    /** All retained messages are checked at this interval, and at the end of the run. */
     private static final int FULL_CHECK_ROUNDS = 100;
 
-    /** What a server says of bytes that fail their check. */
+    /** The server's log message for a checksum failure. */
     private static final String DAMAGED = "Stored messages are damaged";
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
@@ -46,10 +49,10 @@ public final class ChaosRun {
     private final Findings findings;
     private final List<Long> recoveryMillis = new ArrayList<>();
 
-    /** @param progress where each round is told */
+    /** Creates a run that prints a line to {@code progress} after each round. */
     public ChaosRun(Path directory, int rounds, long seed, PrintStream progress) throws IOException {
-        // Small and often, so that every kill hits a checkpoint, a new segment, a new journal file or the deletion of
-        // segments now and then.
+        // Files are small and intervals short, so that some kills hit a checkpoint, a segment roll, a journal roll or
+        // the deletion of segments.
         this.options = ServerOptions.in(directory)
                 .with("mq.checkpoint.interval", "300ms")
                 .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")
@@ -66,25 +69,25 @@ public final class ChaosRun {
         this.findings = new Findings(progress);
     }
 
-    /** Has the workers of a queue group consume, in the place of log groups. */
+    /** Consumes with the workers of a queue group instead of log groups. */
     public ChaosRun withQueueWorkers() {
         workload = QueueWorkload.ofOneServer(seed);
         return this;
     }
 
-    /** Gives the server more settings. */
+    /** Adds server settings. */
     public ChaosRun with(Map<String, String> settings) {
         options = options.with(settings);
         return this;
     }
 
-    /** Has the server want TLS and sign-in, and the clients come with both. */
+    /** Enables TLS and authentication for servers and clients. */
     public ChaosRun secured() throws IOException {
         login = SecuredDirectory.secure(options);
         return this;
     }
 
-    /** Runs all rounds, a last check of everything, and a stop in good order. */
+    /** Runs all rounds, checks all retained messages, and stops the server gracefully. */
     public ChaosReport run() throws IOException, InterruptedException {
         if (ClassArchive.isWorthIt(rounds)) {
             options = ClassArchive.record(options);
@@ -105,17 +108,19 @@ public final class ChaosRun {
                 workload.duplicated(),
                 findings.reorderedCount(),
                 workload.queueReport(),
-                recoveryMillis.stream().mapToLong(Long::longValue).toArray(),
+                List.copyOf(recoveryMillis),
                 seed);
     }
 
     private void killWhileStarting(int round) throws IOException {
         try (ServerProcess server = ServerProcess.launch(options)) {
             pause(random.nextInt(START_MILLIS));
+            server.kill();
             progress.printf("round %d: killed while starting%n", round);
         }
     }
 
+    @SuppressWarnings("try") // Closing the connection early stops the clients, so that they can be joined.
     private void live(int round) throws IOException, InterruptedException {
         long launched = System.nanoTime();
         try (ServerProcess server = ServerProcess.start(options);
@@ -175,9 +180,9 @@ public final class ChaosRun {
             check(connection, true);
             server.terminate();
             int status = server.awaitExit(STOP_TIMEOUT)
-                    .orElseThrow(() -> new IOException("the server did not stop when it was asked to"));
+                    .orElseThrow(() -> new IOException("the server did not stop after SIGTERM"));
             if (server.errors().contains(DAMAGED)) {
-                findings.lost(1, "a server found stored messages damaged; see server.err");
+                findings.lost(1, "a server reported damaged messages; see server.err");
             }
             if (status != 0) {
                 throw new IOException("the server stopped with status %d:%n%s".formatted(status, server.errors()));

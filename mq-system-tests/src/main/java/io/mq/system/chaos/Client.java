@@ -1,6 +1,6 @@
 package io.mq.system.chaos;
 
-/** Something that uses the server for as long as it lives, and goes on with its next life where it was. */
+/** A producer or consumer that keeps its state across connections, so that it can resume after a server restart. */
 interface Client {
 
     /** Works until the connection breaks or is closed. */

@@ -1,13 +1,13 @@
 package io.mq.system.chaos;
 
 /**
- * What a run of a cluster did and found.
+ * The result of a chaos run on a cluster.
  *
- * @param rounds those that were done
- * @param unchecked acknowledged messages that retention deleted before they were looked for
- * @param duplicated messages without a number that stand twice, as they may after a retry
- * @param stuck what was wrong where the cluster did not come back, which ended the run; empty where it did
- * @param residentMegabytesMax the memory of the node that had most, when its round was over
+ * @param rounds the number of completed rounds
+ * @param unchecked acknowledged messages that retention deleted before they were checked
+ * @param duplicated messages of non-idempotent producers that were stored twice, which is allowed after a retry
+ * @param stuck the diagnosis if the run ended because the cluster did not recover; otherwise empty
+ * @param residentMegabytesMax the largest resident set size of any node at the end of a round
  */
 public record ClusterReport(
         int rounds,
@@ -23,12 +23,12 @@ public record ClusterReport(
         long residentMegabytesMax,
         long seed) {
 
-    /** Whether everything was there, once and in order, at each node. */
+    /** Returns whether the checks found no violation and no difference between replicas. */
     public boolean isGood() {
         return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood();
     }
 
-    /** One line for machines. */
+    /** Formats the report as one line of JSON. */
     public String toJson() {
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
                         + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
@@ -52,17 +52,16 @@ public record ClusterReport(
                         seed);
     }
 
-    /** Tables for people. */
     String toTable() {
         return """
                 rounds            %,15d
                 acknowledged      %,15d
                 lost              %,15d
-                unchecked         %,15d   deleted by retention before they were looked for
-                duplicated        %,15d   sent again because their outcome was unknown
+                unchecked         %,15d   deleted by retention before they were checked
+                duplicated        %,15d   retried because their outcome was unknown
                 reordered         %,15d
                 divergent         %,15d
-                %smemory at most    %,15d   MiB, of a node
+                %smemory at most    %,15d   MiB per node
                 seed              %15d
 
                 %s""".formatted(

@@ -28,48 +28,45 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rounds of a cluster's life under load: something breaks, is mended, and all that was promised is looked for. */
+/** A chaos run on a cluster under load. Each round injects a fault, repairs it, and checks all acknowledged data. */
 public final class ClusterRun {
 
     /** How many of the serial producers measure gaps. They are connected to nodes that the fault does not hit. */
     private static final int PROBES = 2;
 
     /**
-     * Little more than the 2 s for which a node lets a call wait for a leader, so that a gap is not the client's own
-     * patience.
+     * Slightly more than the 2 s that a node waits for a leader, so that a long deadline does not inflate the measured
+     * gap.
      */
     private static final Duration PROBE_DEADLINE = Duration.ofSeconds(3);
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
-    /** The least that is acknowledged, and delivered, before a fault. Then a random time passes. */
+    /** The number of messages that must be acknowledged and delivered before a fault. A random delay follows. */
     private static final int SETTLED_MESSAGES = 10;
 
     private static final int SETTLE_MILLIS_MIN = 300;
     private static final int SETTLE_MILLIS_MAX = 1500;
 
-    /** Three starts at once take a minute, and several times as long where others use the machine as well. */
-    static final Duration READY_LIMIT = Duration.ofMinutes(8);
-
-    /** From when all are ready to when everybody has an acknowledgement, and to when everything is in all files. */
+    /** Once all nodes are ready, clients must make progress and replicas must catch up within this time. */
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;
 
-    /** Such that a node that comes back finds the entries that it missed in the leader's log about half of the time. */
+    /** With this interval, a restarted node can catch up from the leader's Raft log about half of the time. */
     private static final String CHECKPOINT_INTERVAL = "15s";
 
     /**
-     * Such that it finds them all: version 0.2.0 may close its log for good while it fetches a checkpoint, where the processors
-     * are busy.
+     * With this interval, a restarted node never needs a snapshot. On a busy CPU, version 0.2.0 may close its Raft log
+     * permanently while it fetches one.
      */
     private static final String UPGRADE_CHECKPOINT_INTERVAL = "10m";
 
-    /** A check of all that is kept is due after so many rounds, and at the end. */
+    /** All retained messages are checked at this interval, and at the end of the run. */
     private static final int FULL_CHECK_ROUNDS = 50;
 
-    /** What no node may log, whatever breaks around it. */
+    /** Messages that no node may log, whatever the fault. */
     private static final List<String> NEVER = List.of("Stored messages are damaged", "OutOfMemoryError");
 
     private final Path directory;
@@ -85,7 +82,7 @@ public final class ClusterRun {
     private final Findings findings;
     private final Gaps gaps = new Gaps();
 
-    /** What the nodes run before the first round; empty where that is this version. */
+    /** The server jar that the nodes run before the first round; empty for the current version. */
     private Optional<Path> released = Optional.empty();
 
     private boolean isSecured;
@@ -96,9 +93,11 @@ public final class ClusterRun {
     private long residentMegabytesMax;
 
     /**
-     * @param network closed at the end of the run
-     * @param kinds what may happen; all must be possible with this network
-     * @param progress where each round is told
+     * Creates a run.
+     *
+     * @param network is closed at the end of the run
+     * @param kinds the faults to inject, all of which the network must support
+     * @param progress receives a line after each round
      */
     public ClusterRun(
             Path directory,
@@ -123,9 +122,9 @@ public final class ClusterRun {
     }
 
     /**
-     * Has the nodes begin with another version: the first round restarts one after the other with this one.
+     * Starts the nodes on another version. The first round is then a rolling upgrade to the current version.
      *
-     * @param jar of the other version's server
+     * @param jar the server jar of the other version
      */
     public ClusterRun upgradingFrom(Path jar) {
         released = Optional.of(jar);
@@ -133,7 +132,7 @@ public final class ClusterRun {
         return this;
     }
 
-    /** Has so many more consumer groups read, whose members come and go, and as few messages sent as all keep up with. */
+    /** Adds consumer groups whose members keep joining and leaving, and lowers the load so that all groups keep up. */
     public ClusterRun withChangingGroups(int count) {
         changingGroups = count;
         workload = LogWorkload.light(seed, changingGroups);
@@ -146,25 +145,25 @@ public final class ClusterRun {
         return this;
     }
 
-    /** Has the workers of a queue group consume, in the place of log groups. */
+    /** Consumes with the workers of a queue group instead of log groups. */
     public ClusterRun withQueueWorkers() {
         workload = QueueWorkload.ofACluster(seed);
         return this;
     }
 
-    /** Gives each node more settings. */
+    /** Sets additional settings for every node. */
     public ClusterRun with(Map<String, String> more) {
         settings = more;
         return this;
     }
 
-    /** Has the nodes want TLS and sign-in, and the clients come with both. */
+    /** Enables TLS and authentication for servers and clients. */
     public ClusterRun secured() {
         isSecured = true;
         return this;
     }
 
-    /** Runs all rounds, stops all nodes in good order, and compares what they have. */
+    /** Runs all rounds, stops the nodes gracefully, and compares their files. */
     public ClusterReport run() throws IOException, InterruptedException {
         String stuck = "";
         try (Cluster cluster = launch()) {
@@ -202,7 +201,7 @@ public final class ClusterRun {
         return Cluster.launch(options, network, nodes, features);
     }
 
-    /** Small files, so that new ones, and the deletion of old ones, are at work when something breaks. */
+    /** Segments are small, so that faults hit their creation and deletion. */
     private ServerOptions options() {
         return ServerOptions.in(directory)
                 .with("mq.cluster.shards", Integer.toString(shards))
@@ -217,7 +216,7 @@ public final class ClusterRun {
     }
 
     private void run(Cluster cluster) throws IOException, InterruptedException, StuckException {
-        cluster.awaitReady(READY_LIMIT);
+        cluster.awaitReady(Fault.READY_LIMIT);
         try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
             workload.create(connection);
         }
@@ -250,7 +249,7 @@ public final class ClusterRun {
             fault.strike().run();
             TimeUnit.MILLISECONDS.sleep(fault.lasting().toMillis());
             fault.mend().run();
-            cluster.awaitReady(READY_LIMIT);
+            cluster.awaitReady(Fault.READY_LIMIT);
             gap = awaitEndOfGap(cluster, fault);
             awaitDelivered(cluster);
         }
@@ -288,7 +287,7 @@ public final class ClusterRun {
         clients.start(workload.watcher(), sound, PROBE_DEADLINE);
     }
 
-    /** The clocks of all clients that measure gaps; the consumer's is the last. */
+    /** Returns the clocks of all clients that measure gaps, with the consumer's clock last. */
     private List<GapClock> clocks() {
         return Stream.concat(
                         probes().stream().map(Probe::gaps),
@@ -308,7 +307,7 @@ public final class ClusterRun {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /** @return the longest gaps since the fault */
+    /** Waits until all probes make progress, and returns the longest gaps since the fault. */
     private Gaps.Gap awaitEndOfGap(Cluster cluster, Fault fault) throws InterruptedException, StuckException {
         List<GapClock> clocks = clocks();
         // A gap may still be open: it ends with the next acknowledgement or message.
@@ -318,7 +317,7 @@ public final class ClusterRun {
                 () -> IntStream.range(0, clocks.size())
                         .allMatch(i -> clocks.get(i).moves() > before.get(i)),
                 () ->
-                        "all nodes are ready after %s, but a producer at a sound node has no acknowledgement, or a consumer no message"
+                        "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
                                 .formatted(fault.describe()));
         long producers = probes().stream()
                 .mapToLong(probe -> probe.gaps().longestMillis())
@@ -327,18 +326,18 @@ public final class ClusterRun {
         return new Gaps.Gap(producers, workload.watcher().gaps().longestMillis());
     }
 
-    /** What was acknowledged by now reaches each group that keeps up. */
+    /** Waits until each group that must keep up has received all messages acknowledged so far. */
     private void awaitDelivered(Cluster cluster) throws InterruptedException, StuckException {
         List<Long> ends = workload.acknowledgedEnds();
         for (GroupLedger group : workload.groups()) {
-            await(cluster, () -> group.isSentUpTo(ends), () -> "%s was not sent all up to %s".formatted(group, ends));
+            await(cluster, () -> group.isSentUpTo(ends), () -> "%s has not received all messages up to %s".formatted(group, ends));
         }
     }
 
-    /** Nodes that are restarted one after the other fail no call that would not succeed when it is made again. */
+    /** Checks that calls failed only with retryable statuses during a rolling upgrade. */
     private void checkFailedCalls() {
-        progress.printf("failed calls that were made again: %s%n", workload.failedCalls());
-        workload.failedCalls().lasting().ifPresent(status -> findings.lost(1, "a call has failed for good: " + status));
+        progress.printf("failed calls that were retried: %s%n", workload.failedCalls());
+        workload.failedCalls().lasting().ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
     }
 
     private void awaitAcknowledged(Cluster cluster, int messages, String when)
@@ -347,7 +346,7 @@ public final class ClusterRun {
         await(
                 cluster,
                 () -> clocks().stream().allMatch(clock -> clock.moves() >= messages),
-                () -> "all nodes are ready %s, but a producer has no acknowledgements, or a consumer no messages"
+                () -> "all nodes are ready %s, but a producer or consumer has made too little progress"
                         .formatted(when));
     }
 
@@ -362,7 +361,7 @@ public final class ClusterRun {
         }
     }
 
-    /** Looks for all that was promised: by way of one node, and in the files of all. */
+    /** Checks the acknowledged data through one node's API, and in the files of all nodes. */
     private void check(Cluster cluster, Node node, boolean isFull)
             throws IOException, InterruptedException, StuckException {
         try (Connection connection = new Connection(node.grpcAddress(), cluster.login())) {
@@ -377,8 +376,8 @@ public final class ClusterRun {
     }
 
     /**
-     * Waits until each node has all messages in its files. A ready node that does not follow would show only once
-     * others are lost.
+     * Waits until each node has all messages in its files. Without this check, a ready node that does not replicate
+     * would go unnoticed until other nodes fail.
      */
     private void awaitReplicas(Cluster cluster) throws IOException, InterruptedException, StuckException {
         List<Long> acknowledged = workload.acknowledgedEnds();
@@ -390,7 +389,7 @@ public final class ClusterRun {
                 while (found < acknowledged.get(partition)) {
                     if (System.nanoTime() > end) {
                         throw cluster.stuck(
-                                "%s is ready but does not follow: partition %d ends at %d in its files, %d was acknowledged"
+                                "%s is ready but does not replicate: partition %d ends at %d in its files, %d was acknowledged"
                                         .formatted(node.id(), partition, found, acknowledged.get(partition)));
                     }
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -421,7 +420,7 @@ public final class ClusterRun {
         for (Node node : cluster.nodes()) {
             int status = node.stop(STOP_TIMEOUT);
             if (status != 0) {
-                progress.printf("%s ended with status %d when it was stopped; see its server.err%n", node.id(), status);
+                progress.printf("%s exited with status %d when it was stopped; see its server.err%n", node.id(), status);
             }
         }
         int logs = Divergence.find(

@@ -9,7 +9,7 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A client's connection to one server: to one of its lives, or to what listens there at the time. */
+/** A client's gRPC connection to one server address. */
 final class Connection implements Closeable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -22,20 +22,20 @@ final class Connection implements Closeable {
         this(address, login, DEADLINE);
     }
 
-    /** @param deadline of the calls of {@link #blocking()} */
+    /** Creates a connection whose {@link #blocking()} calls have the given deadline. */
     Connection(String address, Login login, Duration deadline) {
         this.deadline = deadline;
         channel =
                 login.channel(address).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
     }
 
-    /** Calls that wait, but not for ever. */
+    /** Returns a blocking stub with a deadline. */
     MessageQueueServiceBlockingStub blocking() {
         return MessageQueueServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Streams that are read by pulling; they have no deadline. */
+    /** Returns a blocking stub without a deadline, for server streams. */
     MessageQueueServiceBlockingStub streaming() {
         return MessageQueueServiceGrpc.newBlockingStub(channel);
     }
@@ -50,7 +50,7 @@ final class Connection implements Closeable {
         pause(DEADLINE);
     }
 
-    /** Waits for so long, or until the connection is closed. */
+    /** Waits for the given time, or until the connection is closed. */
     void pause(Duration time) {
         try {
             channel.awaitTermination(time.toMillis(), TimeUnit.MILLISECONDS);

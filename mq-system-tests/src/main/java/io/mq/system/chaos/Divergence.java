@@ -5,23 +5,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Compares what the nodes have in their files, where it must be the same, byte for byte. */
+/** Compares the segment files of replicas, whose batches must be byte-identical. */
 final class Divergence {
 
     private Divergence() {}
 
     /**
-     * Compares all nodes, which must not run.
+     * Compares the files of all nodes, which must be stopped.
      *
-     * @param nodes their data directories
-     * @param acknowledgedEnds for each partition, up to where every node must have it
-     * @param wholeTopics other topics, of which every node must have everything
-     * @return how many logs, side logs included, had batches to compare
+     * @param nodes the nodes' data directories
+     * @param acknowledgedEnds for each partition, the end offset that every node must have reached
+     * @param wholeTopics other topics, which must be complete on every node
+     * @return the number of logs, including side logs, that had batches to compare
      */
     static int find(List<Path> nodes, List<Long> acknowledgedEnds, List<String> wholeTopics, Findings findings)
             throws IOException {
@@ -51,32 +51,32 @@ final class Divergence {
         }
         int compared = 0;
         for (String log : logs) {
-            List<SortedMap<Long, Integer>> replicas = new ArrayList<>();
+            List<NavigableMap<Long, Integer>> replicas = new ArrayList<>();
             for (Path node : nodes) {
                 replicas.add(new ReplicaFiles(node, topic).checksums(log));
             }
-            List<SortedMap<Long, Integer>> common = isWhole ? replicas : overlap(replicas);
+            List<NavigableMap<Long, Integer>> common = isWhole ? replicas : overlap(replicas);
             compare(topic + "/" + log, common, findings);
             compared += common.get(0).isEmpty() ? 0 : 1;
         }
         return compared;
     }
 
-    /** The batches from the highest beginning of any replica to the lowest end: each node deletes files in its own time. */
-    private static List<SortedMap<Long, Integer>> overlap(List<SortedMap<Long, Integer>> replicas) {
-        if (replicas.stream().anyMatch(SortedMap::isEmpty)) {
+    /** Limits the replicas to their common offset range, because nodes delete segments independently. */
+    private static List<NavigableMap<Long, Integer>> overlap(List<NavigableMap<Long, Integer>> replicas) {
+        if (replicas.stream().anyMatch(NavigableMap::isEmpty)) {
             return List.of(new TreeMap<>());
         }
-        long from = replicas.stream().mapToLong(SortedMap::firstKey).max().orElseThrow();
-        long to = replicas.stream().mapToLong(SortedMap::lastKey).min().orElseThrow();
-        List<SortedMap<Long, Integer>> common = new ArrayList<>();
-        replicas.forEach(replica -> common.add(from <= to ? replica.subMap(from, to + 1) : new TreeMap<>()));
+        long from = replicas.stream().mapToLong(NavigableMap::firstKey).max().orElseThrow();
+        long to = replicas.stream().mapToLong(NavigableMap::lastKey).min().orElseThrow();
+        List<NavigableMap<Long, Integer>> common = new ArrayList<>();
+        replicas.forEach(replica -> common.add(from <= to ? replica.subMap(from, true, to, true) : new TreeMap<>()));
         return common;
     }
 
-    private static void compare(String log, List<SortedMap<Long, Integer>> common, Findings findings) {
-        SortedMap<Long, Integer> first = common.get(0);
-        for (SortedMap<Long, Integer> other : common.subList(1, common.size())) {
+    private static void compare(String log, List<NavigableMap<Long, Integer>> common, Findings findings) {
+        NavigableMap<Long, Integer> first = common.get(0);
+        for (NavigableMap<Long, Integer> other : common.subList(1, common.size())) {
             Set<Long> offsets = new HashSet<>(first.keySet());
             offsets.addAll(other.keySet());
             List<Long> different = offsets.stream()

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How calls have failed that were made without mq's own client. Thread-safe. */
+/** Counts the failures of calls that use the gRPC stubs directly. Thread-safe. */
 final class FailedCalls {
 
-    /** After which a caller calls again, and the one with which it gives up by itself. */
+    /** The retryable statuses, and CANCELLED, which the caller causes itself. */
     private static final Set<Code> PASSING =
             Set.of(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.ABORTED, Code.CANCELLED);
 
@@ -25,7 +25,7 @@ final class FailedCalls {
         }
     }
 
-    /** Does something again and again until a call fails, and notes how. */
+    /** Repeats the calls until one fails, and records its status. */
     void repeatUntilOne(Runnable calls) {
         try {
             while (true) {
@@ -36,12 +36,12 @@ final class FailedCalls {
         }
     }
 
-    /** The first failure after which a caller would not call again. */
+    /** Returns the first failure that is not retryable. */
     synchronized Optional<Status> lasting() {
         return lasting;
     }
 
-    /** How often there was which status. */
+    /** Returns the count of each status. */
     @Override
     public synchronized String toString() {
         return counts.toString();

@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One thing that happens to a cluster, and how it is undone.
+ * A fault of a cluster, with the steps that inject and repair it.
  *
- * @param victims the nodes that it happens to, in part or as a whole
- * @param role whether one of them led, was the coordinator, or both, or what else there was to it: a word for the report
- * @param lasting from the strike to the mending
+ * @param victims the nodes that are fully or partly affected
+ * @param role a label for the report, such as whether a victim was the leader, the coordinator or both
+ * @param lasting the time between injection and repair
  */
 record Fault(FaultKind kind, List<Node> victims, String role, Step strike, Duration lasting, Step mend) {
 
-    /** What one does to nodes and networks. */
+    /** Three nodes that start at once take a minute, and several times as long on a busy machine. */
+    static final Duration READY_LIMIT = Duration.ofMinutes(8);
+
+    /** An action on nodes or on the network. */
     interface Step {
         void run() throws IOException, InterruptedException, StuckException;
     }
 
-    /** Such as {@code cut of n1 (leader) for 4.2 s}. */
+    /** Returns a description such as {@code cut of n1 (leader) for 4.2 s}. */
     String describe() {
         return "%s of %s (%s) for %.1f s"
                 .formatted(

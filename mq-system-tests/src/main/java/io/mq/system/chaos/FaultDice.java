@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Draws what happens next, and to whom. */
+/** Chooses the next fault and its victims at random. */
 final class FaultDice {
 
-    /** Longer than an election, and longer than the others wait before they leave a hanging node out of their view. */
+    /** Longer than an election, and longer than it takes to remove an unresponsive node from the membership view. */
     private static final Duration PAUSE = Duration.ofSeconds(6);
 
     /** The longest time until a killed node is started again. */
     private static final int DOWN_MILLIS_MAX = 4000;
 
-    /** Shorter and longer than the 4 s after which nodes take a silent one for gone. */
+    /** Network faults last both shorter and longer than the failure detection timeout of 4 s. */
     private static final int CUT_MILLIS_MIN = 1500;
 
     private static final int CUT_MILLIS_MAX = 9000;
@@ -34,7 +34,7 @@ final class FaultDice {
     private final List<FaultKind> kinds;
     private final Random random;
 
-    /** The kinds that were not drawn yet in this turn, so that each comes as often as any other. */
+    /** The kinds that remain in the current cycle. Cycling makes all kinds equally frequent. */
     private final List<FaultKind> left = new ArrayList<>();
 
     FaultDice(Cluster cluster, List<FaultKind> kinds, Random random) {
@@ -109,14 +109,14 @@ final class FaultDice {
                 () -> {});
     }
 
-    /** A rolling restart's step. */
+    /** Performs one step of a rolling restart. */
     static void restart(Cluster cluster, Node node) throws IOException, InterruptedException, StuckException {
         stop(node);
         cluster.start(node);
-        cluster.awaitReady(ClusterRun.READY_LIMIT);
+        cluster.awaitReady(Fault.READY_LIMIT);
     }
 
-    /** Stops a node, whatever status it ends with: one that runs out of time halts, which is a fault like others. */
+    /** Stops a node and ignores its exit status. A node whose shutdown times out halts, which is just another fault. */
     static void stop(Node victim) throws StuckException, InterruptedException {
         var unused = victim.stop(STOP_TIMEOUT);
     }
@@ -135,8 +135,8 @@ final class FaultDice {
     }
 
     /**
-     * Fills the disk, and then does what an operator has to do: a node whose log has failed does not come back by
-     * itself, and may not know how it voted, so it starts with an empty directory.
+     * Fills the disk, and then repairs the node as an operator must. A node whose Raft log has failed does not recover
+     * by itself and may have lost its vote, so it restarts with an empty data directory.
      */
     private Fault fullDisk(Node victim, Optional<Node> leader) {
         return fault(
@@ -167,7 +167,7 @@ final class FaultDice {
         List<Node> unreached = random.nextBoolean() ? others : others.subList(0, 1);
         List<Node> victims = new ArrayList<>(List.of(victim));
         if (unreached.size() < others.size()) {
-            // The victim may stay leader. Clients of the node that does not hear it are then cut off from the leader,
+            // The victim may remain leader. Clients of the node that it cannot reach are then cut off from the leader
             // too.
             victims.addAll(unreached);
         }
@@ -231,13 +231,13 @@ final class FaultDice {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /** The leader half of the time, otherwise any node. */
+    /** Returns the leader half of the time, and otherwise a random node. */
     private Node leaderOrAny(Optional<Node> leader) {
         Node any = any();
         return random.nextBoolean() ? leader.orElse(any) : any;
     }
 
-    /** The other nodes in a random order. */
+    /** Returns the other nodes in random order. */
     private List<Node> others(Node node) {
         List<Node> others = new ArrayList<>(cluster.nodes());
         others.remove(node);

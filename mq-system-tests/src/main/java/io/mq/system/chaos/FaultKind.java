@@ -8,25 +8,27 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What can happen to a cluster. */
+/** The faults that can be injected into a cluster. */
 public enum FaultKind {
-    KILL("kill -9 of any node, started again some seconds later"),
-    KILL_LEADER("the same, of the node that leads"),
-    KILL_COORDINATOR("the same, of the node that says who should lead"),
-    KILL_ALL("kill -9 of all nodes at once, then all started"),
-    PAUSE("SIGSTOP for 6 s, longer than the others wait for a leader, then SIGCONT"),
-    STOP("SIGTERM, and started again: a rolling restart's step"),
-    ROLL("SIGTERM to one node after the other, each started again and ready before the next: a rolling restart"),
-    LOSE_DATA("kill -9, and started again with an empty data directory"),
+    KILL("kill -9 of a random node, which restarts a few seconds later"),
+    KILL_LEADER("kill -9 and restart of the leader"),
+    KILL_COORDINATOR("kill -9 and restart of the cluster coordinator"),
+    KILL_ALL("kill -9 and restart of all nodes at once"),
+    PAUSE("SIGSTOP for 6 s, longer than the election timeout, then SIGCONT"),
+    STOP("SIGTERM and restart of one node"),
+    ROLL("a rolling restart with SIGTERM; each node is ready before the next one stops"),
+    LOSE_DATA("kill -9, and restart with an empty data directory"),
     FULL_DISK(
-            "a node's disk is full for some seconds, then it is emptied and the node is started anew",
+            "a node's disk is full for a few seconds; the node then restarts without data",
             network -> SmallDisk.isPossible()),
-    CUT("a node reaches nobody and nobody reaches it, for some seconds", Network::canCut),
-    CUT_ONE_WAY("what a node sends one other, or all others, is lost; what they send arrives", Network::canCut),
-    CUT_PAIR("two nodes do not reach each other, and both reach the third", Network::canCut),
-    SLOW("what a node sends waits in a slow queue and is lost where that is full", Network::canSlow);
+    CUT("a node is isolated from other nodes and from clients for a few seconds", Network::canCut),
+    CUT_ONE_WAY("packets from a node to one or all others are dropped; their packets arrive", Network::canCut),
+    CUT_PAIR("two nodes cannot reach each other, but both reach the others", Network::canCut),
+    SLOW("a node's outbound traffic is rate-limited, and dropped when the queue is full", Network::canSlow);
 
     private final String description;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
     private final Predicate<Network> isPossible;
 
     FaultKind(String description) {
@@ -38,7 +40,7 @@ public enum FaultKind {
         this.isPossible = isPossible;
     }
 
-    /** As on the command line. */
+    /** Returns the name that the command line uses. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -51,18 +53,22 @@ public enum FaultKind {
         return isPossible.test(network);
     }
 
-    /** @throws IllegalArgumentException naming those that there are */
+    /**
+     * Parses a name from the command line.
+     *
+     * @throws IllegalArgumentException if the name is unknown; the message lists the valid names
+     */
     public static FaultKind parse(String text) {
         return Arrays.stream(values())
                 .filter(kind -> kind.text().equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no fault '%s'; choose among %s"
+                .orElseThrow(() -> new IllegalArgumentException("unknown fault '%s'; use one of %s"
                         .formatted(
                                 text,
                                 Arrays.stream(values()).map(FaultKind::text).collect(Collectors.joining(", ")))));
     }
 
-    /** All that this network lets happen. */
+    /** Returns the faults that this machine and network support. */
     public static List<FaultKind> possible(Network network) {
         return Arrays.stream(values()).filter(kind -> kind.isPossible(network)).toList();
     }

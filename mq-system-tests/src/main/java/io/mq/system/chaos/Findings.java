@@ -2,7 +2,7 @@ package io.mq.system.chaos;
 
 import java.io.PrintStream;
 
-/** What the checks found wrong. Thread-safe. */
+/** Counts and prints the violations that the checks find. Thread-safe. */
 final class Findings {
 
     private static final int DETAILS_MAX = 20;
@@ -19,7 +19,7 @@ final class Findings {
         this.details = details;
     }
 
-    /** An acknowledged message or commit is not there, or is damaged. */
+    /** Reports acknowledged messages or commits that are missing or damaged. */
     synchronized void lost(long count, String what) {
         if (count > 0) {
             lost += count;
@@ -27,7 +27,7 @@ final class Findings {
         }
     }
 
-    /** Retention was faster than the checks: whether these messages were kept until then is not known. */
+    /** Reports messages that retention deleted before they could be checked. */
     synchronized void unchecked(long count, String what) {
         if (count > 0) {
             unchecked += count;
@@ -35,19 +35,19 @@ final class Findings {
         }
     }
 
-    /** A message stands where it must not: before an earlier one, or twice although it was sent once. */
+    /** Reports a message that is out of order, or duplicated although it was sent once. */
     synchronized void reordered(String what) {
         reordered++;
         show("REORDERED", what);
     }
 
-    /** Nodes have different bytes where they must have the same, or one has too little. */
+    /** Reports batches that differ between replicas, or a replica that is incomplete. */
     synchronized void divergent(long count, String what) {
         divergent += count;
         show("DIVERGENT", what);
     }
 
-    /** Tells of a finding without counting it. */
+    /** Prints a finding without counting it. */
     synchronized void show(String kind, String what) {
         if (shown++ < DETAILS_MAX) {
             details.println(kind + ": " + what);

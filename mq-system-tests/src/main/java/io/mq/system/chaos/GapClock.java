@@ -2,7 +2,7 @@ package io.mq.system.chaos;
 
 import java.util.concurrent.TimeUnit;
 
-/** The longest time in which a producer got no acknowledgement, or a consumer no message. Thread-safe. */
+/** Measures the longest gap between a producer's acknowledgements or a consumer's deliveries. Thread-safe. */
 final class GapClock {
 
     private long lastNanos = System.nanoTime();
@@ -24,12 +24,12 @@ final class GapClock {
         moves++;
     }
 
-    /** How many acknowledgements or messages came since {@link #begin}. */
+    /** Returns the number of acknowledgements or deliveries since {@link #begin}. */
     synchronized long moves() {
         return moves;
     }
 
-    /** The longest gap that has ended since {@link #begin}. */
+    /** Returns the longest gap that has ended since {@link #begin}. */
     synchronized long longestMillis() {
         return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }

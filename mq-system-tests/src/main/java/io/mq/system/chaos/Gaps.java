@@ -7,18 +7,18 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** The gap of each round: how long clients that were connected to sound nodes were left waiting. */
+/** Collects the gap of each round: the time for which clients of healthy nodes made no progress. */
 final class Gaps {
 
     /**
      * The gaps of one round.
      *
-     * @param producerMillis without an acknowledgement
-     * @param consumerMillis without a message, of a group's only member
+     * @param producerMillis the longest time without an acknowledgement
+     * @param consumerMillis the longest time without a delivery to a group's only member
      */
     record Gap(long producerMillis, long consumerMillis) {}
 
-    /** By kind of fault, and by the victim's role. */
+    /** The gaps by kind of fault and by the victim's role. */
     private final Map<FaultKind, Map<String, List<Gap>>> gaps = new TreeMap<>();
 
     void add(Fault fault, Gap gap) {
@@ -27,7 +27,7 @@ final class Gaps {
                 .add(gap);
     }
 
-    /** The number of rounds with each fault. */
+    /** Returns the number of rounds for each kind of fault. */
     String faultsJson() {
         return gaps.entrySet().stream()
                 .map(each -> "\"%s\": %d"
@@ -53,7 +53,7 @@ final class Gaps {
                 .toList();
     }
 
-    /** The producers' gaps by fault and role. */
+    /** Returns the producers' gaps by fault and role. */
     String byFaultJson() {
         return gaps.entrySet().stream()
                 .map(each -> "\"%s\": %s"
@@ -70,7 +70,7 @@ final class Gaps {
         return "{\"n\": %d, \"p50\": %d, \"max\": %d}".formatted(gaps.size(), median(gaps, millis), max(gaps, millis));
     }
 
-    /** A line for each kind of fault and role. */
+    /** Returns a table with a row for each kind of fault and role. */
     String table() {
         StringBuilder lines = new StringBuilder("""
                                                      gap of producers, ms   of consumers, ms

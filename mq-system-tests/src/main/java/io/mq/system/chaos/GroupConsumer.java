@@ -9,10 +9,10 @@ import io.mq.proto.Message;
 import io.mq.proto.SubscribeRequest;
 import java.util.Iterator;
 
-/** A member of a consumer group that commits as it goes, and notes when it was sent something. */
+/** A group member that commits periodically and measures the gaps between deliveries. */
 final class GroupConsumer implements Probe {
 
-    /** Messages of a partition between two commits. */
+    /** The number of messages per partition between two commits. */
     private static final int COMMIT_EVERY = 50;
 
     private final String topic;
@@ -53,14 +53,13 @@ final class GroupConsumer implements Probe {
                 }
             }
         } catch (StatusRuntimeException broken) {
-            // The server has died, or has not taken a commit; the next stream goes on from what was committed.
+            // The server died or rejected a commit. The next stream resumes at the committed offset.
             failedCalls.add(broken.getStatus());
             stream.cancel(null);
             Calls.drain(messages);
         }
     }
 
-    /** When it was sent something. */
     @Override
     public GapClock gaps() {
         return gaps;

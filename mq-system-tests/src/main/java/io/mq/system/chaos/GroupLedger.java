@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What a consumer group was sent of a topic, and how far its commits got. Thread-safe. */
+/** Records the deliveries and commits of a consumer group in one topic. Thread-safe. */
 final class GroupLedger {
 
     private final String group;
@@ -33,14 +33,14 @@ final class GroupLedger {
         return group;
     }
 
-    /** A member was sent this one; what no member was sent before it, the group has missed. */
+    /** Records a delivery. Earlier offsets that no member has received count as skipped. */
     synchronized void sent(int partition, long offset) {
         Partition sent = partitions.get(partition);
         sent.skipped += Math.max(0, offset - sent.sentEnd);
         sent.sentEnd = Math.max(sent.sentEnd, offset + 1);
     }
 
-    /** Whether the group was sent something of all partitions up to these offsets, each one more than the last. */
+    /** Returns whether deliveries have reached the given exclusive end offset in every partition. */
     synchronized boolean isSentUpTo(List<Long> ends) {
         return IntStream.range(0, partitions.size()).allMatch(i -> partitions.get(i).sentEnd >= ends.get(i));
     }
@@ -48,17 +48,17 @@ final class GroupLedger {
     synchronized void findSkipped(Findings findings) {
         for (int i = 0; i < partitions.size(); i++) {
             long skipped = partitions.get(i).skipped;
-            findings.lost(skipped, "partition %d: %s was not sent %d messages".formatted(i, group, skipped));
+            findings.lost(skipped, "partition %d: %s missed %d messages".formatted(i, group, skipped));
         }
     }
 
-    /** A member has read and committed [from, to) under one assignment: no other can have done the same with any of them. */
+    /** Records that a member read and committed [from, to) within one assignment. Such ranges must never overlap. */
     synchronized void finished(int partition, long from, long to, Findings findings) {
         BitSet finished = partitions.get(partition).finished;
         int again = finished.nextSetBit(Math.toIntExact(from));
         if (again >= 0 && again < to) {
             findings.reordered(
-                    "partition %d: %s was sent %d again after it was committed".formatted(partition, group, again));
+                    "partition %d: %s received offset %d again after it was committed".formatted(partition, group, again));
         }
         finished.set(Math.toIntExact(from), Math.toIntExact(to));
     }
@@ -73,13 +73,16 @@ final class GroupLedger {
         committed.committedAcknowledged = Math.max(committed.committedAcknowledged, offset);
     }
 
-    /** Whether the group may be here after a restart: not before what it was promised, not after what it asked for. */
+    /**
+     * Returns whether a committed offset is valid after a restart: it must lie between the highest acknowledged commit
+     * and the highest attempted one.
+     */
     synchronized boolean allowsCommitted(int partition, long offset) {
         Partition committed = partitions.get(partition);
         return offset >= committed.committedAcknowledged && offset <= committed.committedAttempted;
     }
 
-    /** How far the group was sent each partition. */
+    /** Returns the group's name and its delivery position in each partition. */
     @Override
     public synchronized String toString() {
         return group + " "

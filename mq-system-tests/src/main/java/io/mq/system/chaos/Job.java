@@ -8,11 +8,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What is known of one message of a queue group, and what follows from that for certain.
+ * The observed history of one message in a queue group, and the conclusions that are certain from it.
  *
- * <p>Times are ticks of the {@link QueueLedger}, which guards all of this. A worker may see a delivery long after it was made, so
- * the order in which deliveries were seen proves nothing. A delivery was made after it was asked for and before it was seen; a
- * settlement took effect after it was sent and before it was answered, or at any later time or never where no answer came.
+ * <p>Times are logical ticks of the {@link QueueLedger}, whose lock guards this object. A worker may see a delivery
+ * long after the server made it, so the order of observation proves nothing. A delivery happened between its request
+ * and its observation. A settlement took effect between its request and its response. Without a response, it may take
+ * effect at any later time, or never.
  */
 final class Job {
 
@@ -22,12 +23,12 @@ final class Job {
 
     private final List<Delivery> deliveries = new ArrayList<>();
 
-    /** By their offsets among the dead letters. */
+    /** The message's dead letters, by their offset in the dead-letter topic. */
     private final Map<Long, DeadLetter> letters = new TreeMap<>();
 
     record DeadLetter(String cause, int attempts) {}
 
-    /** One lease. A worker settles it in one way, and may say so several times. */
+    /** One lease. A worker chooses one action for it, but may send that settlement several times. */
     static final class Delivery {
 
         private final String token;
@@ -39,7 +40,7 @@ final class Job {
         private long sentAt = NEVER;
         private long answeredAt = NEVER;
 
-        /** How often its settlement was sent and not refused. */
+        /** The number of times that the settlement was sent and not refused. */
         private int unrefused;
 
         private boolean mayBeTakenBack;
@@ -81,7 +82,10 @@ final class Job {
             return mayHaveEnded() && answeredAt != NEVER;
         }
 
-        /** Only a lease that has ended without an attempt has another of the same attempt after it. */
+        /**
+         * Returns whether this delivery can have happened before the final one. Both can have the same attempt number
+         * only if this lease ended without counting as an attempt.
+         */
         private boolean mayPrecede(Delivery last) {
             boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
             return !hasEnded()
@@ -94,7 +98,7 @@ final class Job {
         public String toString() {
             String outcome =
                     unrefused == 0 ? "refused" : answeredAt == NEVER ? "unanswered" : "answered at " + answeredAt;
-            return "attempt %d (%s) asked for at %d, seen at %d, %s"
+            return "attempt %d (%s) requested at %d, seen at %d, %s"
                     .formatted(
                             attempt,
                             token,
@@ -108,12 +112,12 @@ final class Job {
         deliveries.add(delivery);
     }
 
-    /** @return whether this letter is new */
+    /** Records a dead letter, and returns whether it is new. */
     boolean add(long offset, DeadLetter letter) {
         return letters.put(offset, letter) == null;
     }
 
-    /** Whether it was delivered after a settlement that was answered with done or dead. */
+    /** Returns whether the message was delivered after the server had confirmed it as done or dead. */
     boolean isRedelivered() {
         return deliveries.stream()
                 .filter(Delivery::hasEnded)
@@ -141,14 +145,14 @@ final class Job {
         };
     }
 
-    /** Whether the group has a right to be through with it. */
+    /** Returns whether the history allows the group to treat the message as done or dead. */
     boolean mayBeFinished() {
         return !letters.isEmpty()
                 || deliveries.stream().anyMatch(Delivery::hasEnded)
                 || lastAttempt().anyMatch(each -> each.mayHave(Action.ACK));
     }
 
-    /** Whether a worker had it while the one before it of its key cannot have been done or dead. */
+    /** Returns whether this message was delivered before the previous one with its key can have been done or dead. */
     boolean overtakes(Job earlier) {
         return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();
     }
@@ -165,7 +169,10 @@ final class Job {
                 .orElse(NEVER);
     }
 
-    /** An unanswered settlement of any earlier attempt has not ended the message, since it came again. */
+    /**
+     * Returns the deliveries of the latest attempt. An unanswered settlement of an earlier attempt cannot have been
+     * final, because the message was delivered again.
+     */
     private Stream<Delivery> lastAttempt() {
         int last = deliveries.stream().mapToInt(each -> each.attempt).max().orElse(0);
         return deliveries.stream().filter(each -> each.attempt == last);

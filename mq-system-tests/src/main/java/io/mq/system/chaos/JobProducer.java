@@ -5,19 +5,21 @@ import io.mq.proto.PublishRequest;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Publishes work for a queue group, one message after the other and none twice: most with a key, some with a delay. */
+/** Publishes messages for a queue group one at a time, without retries. Most have a key, and some have a delay. */
 final class JobProducer implements Probe {
 
-    /** A header of the messages at which every attempt fails. */
+    /** The header that marks a message for which every attempt fails. */
     static final String POISON = "poison";
 
     /** The topic for messages that are not due before the run has ended. */
     static final String LATER = "later";
 
-    /** Few enough for a key's next message to be waiting whenever one fails. */
+    /** There are few keys, so that a failing message usually blocks a successor. */
     private static final int KEYS = 60;
 
-    /** Longer than most lives of a server, so that many come due while there is none. */
+    /**
+     * Longer than the usual time between a start and a kill, so that many messages become due while the server is down.
+     */
     private static final int DELAY_MILLIS_MAX = 3000;
 
     private final int number;

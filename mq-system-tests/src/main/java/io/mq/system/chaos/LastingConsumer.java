@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The only member of a group, with mq's own client, which lives through all lives of the servers. */
+/** A Java consumer that is the only member of its group and runs across server restarts. */
 final class LastingConsumer implements Closeable {
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -30,7 +30,7 @@ final class LastingConsumer implements Closeable {
         this.ledger = ledger;
     }
 
-    /** @param addresses where all lives of the servers listen */
+    /** Starts the client. The servers must keep their addresses across restarts. */
     static LastingConsumer start(List<String> addresses, Login login, String topic, GroupLedger ledger) {
         LastingConsumer started = new LastingConsumer(addresses, login, topic, ledger);
         started.thread.start();
@@ -47,7 +47,7 @@ final class LastingConsumer implements Closeable {
         }
     }
 
-    /** Why it reads no more, which must never be. */
+    /** Returns the failure that stopped the consumer, which is always a defect. */
     Optional<MqException> failure() {
         return Optional.ofNullable(failure);
     }

@@ -5,7 +5,10 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import java.util.List;
 
-/** How a worker comes by messages and settles them, until it crashes or leaves. A call that fails throws its status. */
+/**
+ * The API through which a worker leases and settles messages until it crashes or leaves. A failed call throws its gRPC
+ * status.
+ */
 interface Leases extends AutoCloseable {
 
     /** How many messages a worker asks for. */
@@ -14,18 +17,22 @@ interface Leases extends AutoCloseable {
     /** Shorter than the deadline of any connection. */
     int WAIT_MILLIS = 500;
 
-    /** @param askedAt the ledger's time before the call began that has brought them */
+    /**
+     * A set of leased messages.
+     *
+     * @param askedAt the ledger's time before the start of the call that delivered them
+     */
     record Leased(List<Message> messages, long askedAt) {}
 
-    /** What has come, which may be nothing. */
+    /** Returns the messages that have arrived, possibly none. */
     Leased take();
 
     List<SettleResult> settle(List<Settlement> settlements);
 
-    /** Goes in good order, where that differs from a crash. */
+    /** Leaves the group gracefully, if the API distinguishes that from a crash. */
     default void leave() {}
 
-    /** Goes without a word. */
+    /** Disconnects without notice, like a crashed worker. */
     @Override
     default void close() {}
 }

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What one partition has promised: which message was acknowledged at which offset. Thread-safe. */
+/** Records which message was acknowledged at each offset of one partition. Thread-safe. */
 final class Ledger {
 
     private static final int NOTHING = -1;
 
-    /** The number of the message at each offset; a long run has tens of millions. */
+    /** The sequence number at each offset. This is an array because a long run has tens of millions. */
     private int[] acknowledgedAt = new int[1024];
 
     /** One more than the highest acknowledged offset. */
@@ -34,7 +34,7 @@ final class Ledger {
         acknowledged++;
     }
 
-    /** The outcome of sending this one is unknown, and it will be sent again. */
+    /** Records that a message will be retried because its outcome is unknown. */
     synchronized void retried(long sequence) {
         retried.add(sequence);
     }
@@ -43,17 +43,17 @@ final class Ledger {
         return retried.contains(sequence);
     }
 
-    /** Whether what is at this offset may be this message. */
+    /** Returns whether this message at this offset is consistent with the acknowledgements. */
     synchronized boolean allows(long offset, long sequence) {
         return offset >= end || acknowledgedAt[(int) offset] == NOTHING || acknowledgedAt[(int) offset] == sequence;
     }
 
-    /** One more than the highest acknowledged offset. */
+    /** Returns the highest acknowledged offset plus one. */
     synchronized long end() {
         return end;
     }
 
-    /** Acknowledged messages from an offset on, up to before another. */
+    /** Counts the acknowledged messages in [from, to). */
     synchronized long acknowledgedBetween(long from, long to) {
         long count = 0;
         for (long at = from; at < Math.min(to, end); at++) {

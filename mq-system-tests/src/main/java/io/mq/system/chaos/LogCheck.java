@@ -15,20 +15,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reads one partition's log and compares it with what was promised. Each check goes on where the one before ended;
- * {@link #checkKept} reads everything again that retention has left. For one thread at a time.
+ * Reads one partition and compares it with its ledger. Each check resumes where the previous one ended, while
+ * {@link #checkKept} rereads all retained messages. Not thread-safe.
  */
 final class LogCheck {
 
-    /** In place of the last sequence, where the messages before the next one are not known. */
+    /** The value of {@code lastSequence} when the preceding messages are unknown. */
     private static final long UNKNOWN = -2;
 
-    /** How often in a row a read may end without a message. Some do, when the leader changes meanwhile. */
+    /** The number of consecutive reads that may fail without progress, as happens during a leader change. */
     private static final int ATTEMPTS_MAX = 20;
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(500);
 
-    /** The deadline for reading all that is kept of a partition. */
+    /** The deadline for reading all retained messages of a partition. */
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(3);
 
     private final String topic;
@@ -51,22 +51,22 @@ final class LogCheck {
         this.sending = sending;
     }
 
-    /** Messages that stand twice and were sent twice, because their first outcome was unknown. */
+    /** Returns the number of duplicates that were caused by retries after an unknown outcome. */
     long duplicated() {
         return duplicated;
     }
 
     /**
-     * Checks what came since the last check.
+     * Checks the messages that are new since the last check.
      *
-     * @param promised the end of what had been acknowledged before the server was asked
-     * @param log the partition as the server says it is
+     * @param promised the acknowledged end offset, taken before {@code log} was requested
+     * @param log the server's description of the partition
      */
     void check(Connection connection, long promised, PartitionDescription log, Findings findings) {
         long end = log.getEndOffset();
         findings.lost(
                 ledger.acknowledgedBetween(end, promised),
-                "partition %d ends at %d, acknowledged messages behind that".formatted(partition, end));
+                "partition %d ends at %d, but later offsets were acknowledged".formatted(partition, end));
         if (log.getStartOffset() > nextOffset) {
             checkRetention(log, findings);
             nextOffset = log.getStartOffset();
@@ -75,10 +75,10 @@ final class LogCheck {
         read(connection, end, findings);
     }
 
-    /** Retention may delete messages before they are checked, but only where it keeps what it has to. */
+    /** Retention may delete unchecked messages, but only if the partition still has its configured retention size. */
     private void checkRetention(PartitionDescription log, Findings findings) {
         long gone = ledger.acknowledgedBetween(nextOffset, log.getStartOffset());
-        String what = "partition %d starts at %d with %d bytes, what was acknowledged from %d on is gone"
+        String what = "partition %d starts at %d and has %d bytes; acknowledged messages from offset %d were deleted"
                 .formatted(partition, log.getStartOffset(), log.getBytes(), nextOffset);
         if (log.getBytes() < LogWorkload.KEPT_BYTES) {
             findings.lost(gone, what);
@@ -87,7 +87,7 @@ final class LogCheck {
         }
     }
 
-    /** Checks all that is kept once more; finds nothing new and counts no duplicates. */
+    /** Checks all retained messages again, without changing the position or the duplicate count. */
     void checkKept(Connection connection, PartitionDescription log, Findings findings) {
         LogCheck again = new LogCheck(topic, partition, seed, ledger, sending);
         again.nextOffset = log.getStartOffset();
@@ -115,7 +115,7 @@ final class LogCheck {
     }
 
     private void readStream(Connection connection, long end, Findings findings) {
-        // Cancelled at the end: the server would go on delivering what nobody reads.
+        // The call must be cancelled at the end, or the server would keep delivering messages that nobody reads.
         try (CancellableContext call = Context.current().withCancellation()) {
             call.run(() -> {
                 Iterator<Message> messages = subscribe(connection);
@@ -143,12 +143,12 @@ final class LogCheck {
         String place = "partition %d, offset %d".formatted(partition, message.getOffset());
         TestMessage found = TestMessage.claimedBy(message.getPayload(), seed);
         if (message.getOffset() != nextOffset) {
-            findings.lost(1, "%s came where %d was due".formatted(place, nextOffset));
+            findings.lost(1, "%s was delivered, but offset %d was expected".formatted(place, nextOffset));
         }
         if (found.producer() != partition || !found.is(message.getPayload())) {
             findings.lost(1, place + " is damaged");
         } else if (!ledger.allows(message.getOffset(), found.sequence())) {
-            findings.lost(1, "%s holds number %d, another was acknowledged".formatted(place, found.sequence()));
+            findings.lost(1, "%s has sequence number %d, but a different message was acknowledged there".formatted(place, found.sequence()));
         }
         if (found.sequence() >= 0) {
             checkOrder(found.sequence(), place, findings);
@@ -160,13 +160,13 @@ final class LogCheck {
     private void checkOrder(long sequence, String place, Findings findings) {
         if (sending == Sending.NUMBERED) {
             if (sequence != lastSequence + 1 && lastSequence != UNKNOWN) {
-                findings.reordered("%s holds number %d after %d, of a producer that numbers them"
+                findings.reordered("%s has sequence number %d after %d, although its producer is idempotent"
                         .formatted(place, sequence, lastSequence));
             }
         } else if (sending == Sending.PIPELINED) {
             if (seen.get((int) sequence)) {
                 findings.reordered(
-                        "%s holds number %d, which was sent once and stood before".formatted(place, sequence));
+                        "%s duplicates sequence number %d, which was sent only once".formatted(place, sequence));
             }
             seen.set((int) sequence);
         } else if (lastSequence == UNKNOWN) {
@@ -175,13 +175,13 @@ final class LogCheck {
         } else if (isLateTwin(sequence) && ledger.wasRetried(sequence)) {
             duplicated++;
         } else if (sequence > lastSequence + 1) {
-            findings.lost(1, "%s holds number %d after %d".formatted(place, sequence, lastSequence));
+            findings.lost(1, "%s has sequence number %d after %d".formatted(place, sequence, lastSequence));
         } else if (sequence <= lastSequence) {
-            findings.reordered("%s holds number %d after %d".formatted(place, sequence, lastSequence));
+            findings.reordered("%s has sequence number %d after %d".formatted(place, sequence, lastSequence));
         }
     }
 
-    /** Whether this is a place at which a repeated message may stand a second time. */
+    /** Returns whether a retried message may be duplicated at the current position. */
     private boolean isLateTwin(long sequence) {
         return sending == Sending.SERIAL_ELSEWHERE ? sequence <= lastSequence : sequence == lastSequence;
     }

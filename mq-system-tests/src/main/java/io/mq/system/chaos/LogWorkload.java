@@ -22,12 +22,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Producers, log groups, and what each partition has promised them. */
+/** A workload of producers and log groups, with a ledger for each partition. */
 final class LogWorkload implements Workload {
 
-    /**
-     * Four partitions have a producer that waits for each answer, four one that does not, one a producer with a number.
-     */
+    /** The producer mode of each partition. */
     private static final List<Sending> OF_ONE_SERVER = List.of(
             Sending.SERIAL,
             Sending.SERIAL,
@@ -39,7 +37,7 @@ final class LogWorkload implements Workload {
             Sending.PIPELINED,
             Sending.NUMBERED);
 
-    /** Fewer producers than for one server, since each node stores everything. */
+    /** A cluster gets fewer producers than a single node, because every node stores every message. */
     private static final List<Sending> OF_A_CLUSTER = List.of(
             Sending.SERIAL_ELSEWHERE,
             Sending.SERIAL_ELSEWHERE,
@@ -49,30 +47,29 @@ final class LogWorkload implements Workload {
             Sending.PIPELINED,
             Sending.NUMBERED);
 
-    /** With pauses, so that this producer's messages do not outnumber all others in the checks. */
+    /** The idempotent producer pauses, so that its messages do not dominate the checks. */
     private static final Pace NUMBERED_PACE = new Pace(64, Duration.ofMillis(10));
 
-    /**
-     * Slow enough to leave the processors idle at times: gaps are to be the cluster's, not the wait for a processor.
-     */
+    /** This rate leaves idle CPU time, so that gaps measure the cluster and not CPU contention. */
     private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
 
-    /** Such that retention deletes nothing that a group has yet to read, or a check, in rounds that take minutes. */
+    /**
+     * At this rate, retention deletes nothing before the groups and checks have read it, even if a round takes minutes.
+     */
     private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
 
-    /** Each of these messages takes an agreement of its own, which costs as much as a burst of the others. */
+    /** Each serial message needs its own Raft commit, which costs as much as a burst of pipelined messages. */
     private static final Pace LIGHT_SERIAL_PACE = new Pace(1, Duration.ofMillis(150));
 
     private static final int CONSUMERS = 2;
 
     /**
-     * What retention keeps of a partition: much more than comes in one life of a server, because messages must be
-     * checked before they are deleted; little enough for a long run to fit a disk, and for retention to be at work when
-     * the kill comes.
+     * The retention size of a partition. It far exceeds the traffic of one round, so that messages are checked before
+     * they are deleted. It is small enough that a long run fits on a disk and that kills interrupt retention.
      */
     static final long KEPT_BYTES = 64 << 20;
 
-    /** Several times the interval of retention. */
+    /** Long enough for several retention runs. */
     private static final Duration RETENTION_SETTLES = RETENTION_INTERVAL.multipliedBy(10);
 
     /** A thread for each partition while logs are checked. */
@@ -88,15 +85,16 @@ final class LogWorkload implements Workload {
     private final List<SerialProducer> serial = new ArrayList<>();
     private final FailedCalls failedCalls = new FailedCalls();
 
-    /** Of several members, whose commits are checked. */
+    /** A group with several members, whose commits are checked. */
     private final GroupLedger group;
 
     /**
-     * Of the only consumer that measures gaps: it has no member at a lost node that could keep partitions from it.
+     * The group of the consumer that measures gaps. It has no other member, which could hold partitions at a failed
+     * node.
      */
     private final GroupLedger watchingGroup;
 
-    /** Of a member that uses mq's own client. */
+    /** The group of the long-lived Java consumer. */
     private final GroupLedger lastingGroup;
 
     private final GroupConsumer watcher;
@@ -108,10 +106,10 @@ final class LogWorkload implements Workload {
     /** The producer that outlives the servers; null before the first one starts. */
     private NumberedProducer numbered;
 
-    /** Null where there is none. */
+    /** Null unless the long-lived consumer has been started. */
     private LastingConsumer lasting;
 
-    /** Whether all groups have to keep up, and one more that reads with mq's own client. */
+    /** Whether all groups must keep up with the producers. This also adds the long-lived Java consumer. */
     private boolean isKeptUpWith;
 
     private int changingGroups;
@@ -141,12 +139,12 @@ final class LogWorkload implements Workload {
         this.watcher = new GroupConsumer(TOPIC, "watcher", watchingGroup, failedCalls);
     }
 
-    /** As much as one server takes. */
+    /** Returns a workload that saturates a single node. */
     static LogWorkload ofOneServer(long seed) {
         return new LogWorkload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, NUMBERED_PACE);
     }
 
-    /** As much as leaves a small cluster some time to vote. */
+    /** Returns a workload that leaves a small cluster enough CPU time for elections. */
     static LogWorkload ofACluster(long seed) {
         return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
     }
@@ -158,9 +156,9 @@ final class LogWorkload implements Workload {
     }
 
     /**
-     * As much as all consumer groups keep up with.
+     * Returns a workload that all consumer groups can keep up with.
      *
-     * @param changingGroups how many more groups read, whose members come and go
+     * @param changingGroups the number of additional groups whose members keep joining and leaving
      */
     static LogWorkload light(long seed, int changingGroups) {
         LogWorkload workload = new LogWorkload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
@@ -224,7 +222,7 @@ final class LogWorkload implements Workload {
         }
     }
 
-    /** The first has a member that uses {@code Subscribe}, too. */
+    /** The first of these groups also has a member that uses {@code Subscribe}. */
     private void addChangingGroups(List<String> addresses, Login login, Findings findings) {
         for (int i = 0; i < changingGroups; i++) {
             GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
@@ -237,7 +235,7 @@ final class LogWorkload implements Workload {
         }
     }
 
-    /** How often members that come and go were given a partition. */
+    /** Returns the number of partition assignments so far. */
     private long assignments() {
         return changing.values().stream().mapToLong(ChangingGroup::assignments).sum();
     }
@@ -264,15 +262,15 @@ final class LogWorkload implements Workload {
     public void end(Connection connection, Findings findings, PrintStream progress) {
         changing.values().forEach(ChangingGroup::close);
         if (changingGroups > 0) {
-            progress.printf("partitions were assigned %,d times to members that come and go%n", assignments());
+            progress.printf("partitions were assigned %,d times to members of the rebalancing groups%n", assignments());
         }
         if (lasting != null) {
             lasting.close();
-            lasting.failure().ifPresent(failure -> findings.lost(1, "a consumer reads no more: " + failure));
+            lasting.failure().ifPresent(failure -> findings.lost(1, "a consumer stopped: " + failure));
         }
         if (numbered != null) {
             numbered.close();
-            numbered.failure().ifPresent(failure -> findings.lost(1, "a numbered message was not stored: " + failure));
+            numbered.failure().ifPresent(failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
         }
     }
 
@@ -351,7 +349,7 @@ final class LogWorkload implements Workload {
         committed.forEach(partition -> offsets[partition.getPartition()] = partition.getCommittedOffset());
         for (int i = 0; i < offsets.length; i++) {
             if (!group.allowsCommitted(i, offsets[i])) {
-                findings.lost(1, "partition %d: %d is committed, which nobody was told".formatted(i, offsets[i]));
+                findings.lost(1, "partition %d: committed offset %d is not between the last acknowledged and the last attempted commit".formatted(i, offsets[i]));
             }
         }
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends with mq's own client, which lives through all lives of the server: it connects again by itself and sends again
- * what it has no answer for. So its messages stand in the log in their order, each exactly once.
+ * An idempotent Java producer that runs across server restarts. It reconnects and retries by itself, so its messages
+ * must be stored in order and exactly once.
  */
 final class NumberedProducer implements Closeable {
 
@@ -25,7 +25,7 @@ final class NumberedProducer implements Closeable {
 
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    /** Longer than any server takes to come back. */
+    /** Longer than any restart. */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(5);
 
     private final Pace pace;
@@ -52,7 +52,7 @@ final class NumberedProducer implements Closeable {
                 ProducerConfig.builder(topic).deliveryTimeout(DELIVERY_TIMEOUT).build());
     }
 
-    /** @param addresses where all lives of the servers listen */
+    /** Starts the client. The servers must keep their addresses across restarts. */
     static NumberedProducer start(
             List<String> addresses, Login login, String topic, int partition, long seed, Pace pace, Ledger ledger) {
         NumberedProducer started = new NumberedProducer(addresses, login, topic, partition, seed, pace, ledger);
@@ -89,17 +89,17 @@ final class NumberedProducer implements Closeable {
         });
     }
 
-    /** Pauses or resumes new messages. Those in flight go on. */
+    /** Pauses or resumes sending. Messages in flight are not affected. */
     void setPaused(boolean whether) {
         isPaused = whether;
     }
 
-    /** The failure of a message, which is always a defect; empty where none failed. */
+    /** Returns the failure of a message, if any. A failure is always a defect. */
     Optional<MqException> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** Sends nothing more, and waits for what was sent; the server must be there. */
+    /** Stops sending and waits for the messages in flight. The server must be running. */
     @Override
     public void close() {
         isClosing = true;

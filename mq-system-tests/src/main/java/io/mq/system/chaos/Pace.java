@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How fast a producer sends if it does not wait for answers.
+ * A producer's rate limit.
  *
- * @param burst messages without a pause
- * @param rest the pause after them
+ * @param burst the number of messages between two pauses
+ * @param rest the length of a pause
  */
 record Pace(int burst, Duration rest) {
 
-    /** As fast as there is room for more. */
+    /** No rate limit. */
     static final Pace UNBOUND = new Pace(1, Duration.ZERO);
 
-    /** Pauses where a burst has ended. */
+    /** Pauses if this message starts a new burst. */
     void await(long sequence) {
         if (sequence % burst == 0 && !rest.isZero()) {
             LockSupport.parkNanos(rest.toNanos());

@@ -7,9 +7,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Calls again where a server says that it cannot at the moment, as when nobody leads.
+ * Retries calls that fail with UNAVAILABLE, for example during an election.
  *
- * @param limit after which the failure is the caller's
+ * @param limit the time after which the failure is thrown to the caller
  */
 record Patience(Duration limit) {
 

@@ -8,8 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps many messages in flight to its own partition, each in a call of its own, and never sends one twice. So each
- * stands in the log at most once; large ones may have been overtaken on their way.
+ * Keeps many unary publishes to its own partition in flight, and never retries. Each message is therefore stored at
+ * most once, but later messages may overtake a large one.
  */
 final class PipelinedProducer implements Client {
 

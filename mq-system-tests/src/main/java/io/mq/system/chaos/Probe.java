@@ -1,6 +1,6 @@
 package io.mq.system.chaos;
 
-/** A client that tells for how long it was left waiting. */
+/** A client that measures the gaps in its progress. */
 interface Probe extends Client {
 
     GapClock gaps();

@@ -15,21 +15,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a queue's producers and workers did and were told, beside what the topic and its dead letters hold. It finds only what no
- * order of unknown outcomes explains ({@link Job}), and tells each finding once. Thread-safe.
+ * Records the requests and responses of a queue's producers and workers, and compares them with the topic and its dead
+ * letters. It reports each violation once, and only if no order of unknown outcomes explains it (see {@link Job}).
+ * Thread-safe.
  */
 final class QueueLedger {
 
     private final long seed;
     private final Map<Place, Job> jobs = new HashMap<>();
 
-    /** What producers were answered; a scheduled message has the offset -1. */
+    /** The acknowledged position of each message. A scheduled message has offset -1. */
     private final Map<TestMessage, Place> promised = new HashMap<>();
 
-    /** What the topic holds, each partition in its order. */
+    /** The topic's messages, in offset order within each partition. */
     private final Map<Place, Stored> stored = new LinkedHashMap<>();
 
-    /** What was first seen at each place, by whomever. */
+    /** The content that any reader first saw at each position. */
     private final Map<Place, TestMessage> contents = new HashMap<>();
 
     private final Set<Place> damaged = new HashSet<>();
@@ -49,14 +50,14 @@ final class QueueLedger {
         }
     }
 
-    /** @param key empty for none */
+    /** A stored message. An empty key means that it has none. */
     private record Stored(TestMessage content, ByteString key) {}
 
     QueueLedger(long seed) {
         this.seed = seed;
     }
 
-    /** A time after all that has been noted, and before all that will be. */
+    /** Advances the logical clock, and returns a time between all past and all future events. */
     synchronized long now() {
         return ++ticks;
     }
@@ -72,7 +73,11 @@ final class QueueLedger {
         }
     }
 
-    /** @param askedAt before the call began that has brought it */
+    /**
+     * Records a delivery.
+     *
+     * @param askedAt the time before the start of the call that delivered the message
+     */
     synchronized Job.Delivery delivered(Message message, long askedAt) {
         Job.Delivery delivery = new Job.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
         see(Place.of(message), message).add(delivery);
@@ -80,17 +85,17 @@ final class QueueLedger {
         return delivery;
     }
 
-    /** The server may end this lease without counting an attempt. */
+    /** Records that the server may end this lease without counting an attempt. */
     synchronized void mayBeTakenBack(Job.Delivery delivery) {
         delivery.allowTakingBack();
     }
 
-    /** Before each time that a settlement is sent. */
+    /** Records a settlement. Call this before each attempt to send it. */
     synchronized void settling(Job.Delivery delivery, Action action) {
         delivery.sent(action, now());
     }
 
-    /** @return whether the result tells the outcome */
+    /** Records the result of a settlement, and returns whether its outcome is known. */
     synchronized boolean settled(Job.Delivery delivery, SettleResult result) {
         if (result.getFailed().getReason().equals("LEASE_LOST")) {
             delivery.refused();
@@ -109,7 +114,7 @@ final class QueueLedger {
         return true;
     }
 
-    /** The topic holds this message, after those of its partition that were noted before. */
+    /** Records a message that was read from the topic. Each partition must be recorded in offset order. */
     synchronized void stored(Message message) {
         var unused = see(Place.of(message), message);
         stored.put(Place.of(message), new Stored(TestMessage.claimedBy(message.getPayload(), seed), message.getKey()));
@@ -137,19 +142,19 @@ final class QueueLedger {
     }
 
     /**
-     * Tells what is wrong. The topic and its dead letters must have been read since a client last noted anything.
+     * Reports violations. The topic and its dead letters must have been read after the last client event.
      *
-     * @param isDrained whether all is due and the group has nothing more to deliver
+     * @param isDrained whether all messages are due and the group has nothing left to deliver
      */
     synchronized void audit(boolean isDrained, Findings findings) {
         auditTopic(isDrained, findings);
-        // A dead letter is written a moment after its key has gone on, so both are judged when all has ended.
+        // A dead letter is written shortly after its key is unblocked, so both are checked only at the end.
         if (isDrained) {
             auditKeys(findings);
         }
         jobs.forEach((place, job) -> {
             if ((damaged.contains(place) || !stored.containsKey(place)) && isNew("damaged", place)) {
-                findings.lost(1, place + " is damaged, gone, or not what it was");
+                findings.lost(1, place + " is damaged, missing or changed");
             }
             if (isDrained && (job.lacksDeadLetter() || !job.mayBeFinished()) && isNew("lost", place)) {
                 findings.lost(1, "%s is neither acked nor among the dead letters: %s".formatted(place, job));
@@ -168,14 +173,14 @@ final class QueueLedger {
         stored.forEach((place, message) -> {
             Place twin = places.putIfAbsent(message.content, place);
             if (twin != null && isNew("twice", place)) {
-                findings.reordered("%s holds what was sent once and stands at %s".formatted(place, twin));
+                findings.reordered("%s duplicates the message at %s, which was sent only once".formatted(place, twin));
             }
         });
         promised.forEach((message, place) -> {
             boolean isKept =
                     place.offset < 0 ? !isDrained || places.containsKey(message) : place.equals(places.get(message));
             if (!isKept && isNew("missing", message)) {
-                findings.lost(1, "%s was acknowledged for %s and is not there".formatted(message, place));
+                findings.lost(1, "%s was acknowledged at %s but is missing".formatted(message, place));
             }
         });
     }
@@ -185,7 +190,7 @@ final class QueueLedger {
         stored.forEach((place, message) -> {
             Place before = message.key.isEmpty() ? null : latest.put(message.key, place);
             if (before != null && jobs.get(place).overtakes(jobs.get(before)) && isNew("overtakes", place)) {
-                findings.reordered("%s (%s) has overtaken %s of its key (%s)"
+                findings.reordered("%s (%s) was delivered before %s, which has the same key, was finished (%s)"
                         .formatted(place, jobs.get(place), before, jobs.get(before)));
             }
         });
@@ -206,7 +211,7 @@ final class QueueLedger {
         return promised.size();
     }
 
-    /** One more than the highest acknowledged offset. */
+    /** Returns the highest acknowledged offset plus one. */
     synchronized long end(int partition) {
         return promised.values().stream()
                 .filter(place -> place.partition == partition)

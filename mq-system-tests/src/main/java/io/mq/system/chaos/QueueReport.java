@@ -7,24 +7,24 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a queue group's workers did, and what only they can find. */
+/** The counts of the workers' actions, and of the violations that are specific to queue groups. */
 public record QueueReport(Map<Count, Long> counts) {
 
-    /** Of a run without a queue group. */
+    /** The report of a run without a queue group. */
     static final QueueReport NONE = new QueueReport(Map.of());
 
-    /** What is counted. The last two must stay 0. */
+    /** The counters. The last two must stay 0. */
     public enum Count {
         SCHEDULED("acknowledged messages that were published with a delay"),
         DELIVERED("deliveries that a worker saw"),
-        ACKED("acks that were answered"),
-        NACKED("nacks that were answered"),
-        LEASES_LOST("settlements that came too late, or a second time"),
-        CRASHES("times that a worker forgot what it held"),
-        HANGS("times that a worker outstayed its lease"),
+        ACKED("confirmed acks"),
+        NACKED("confirmed nacks"),
+        LEASES_LOST("late or repeated settlements"),
+        CRASHES("times that a worker crashed with leased messages"),
+        HANGS("times that a worker hung until its lease expired"),
         DEAD("dead letters"),
-        REDELIVERED("delivered again after an answered ack, or when dead"),
-        WRONGLY_DEAD("dead twice, without a cause, or though acked");
+        REDELIVERED("delivered again after a confirmed ack, or when dead"),
+        WRONGLY_DEAD("dead-lettered twice, without a cause, or despite an ack");
 
         private final String description;
 
@@ -51,18 +51,18 @@ public record QueueReport(Map<Count, Long> counts) {
         return new QueueReport(sum);
     }
 
-    /** Members of the run's object, each with a comma after it. */
+    /** Returns members for the run's JSON object, each followed by a comma. */
     String toJson() {
         return each(count -> "\"%s\": %d, ".formatted(count.text(), get(count)));
     }
 
-    /** Lines of the run's table. */
+    /** Returns rows for the run's table. */
     String toTable() {
         return each(
                 count -> "%-18s%,15d   %s\n".formatted(count.text().replace('_', ' '), get(count), count.description));
     }
 
-    /** The end of a round's line. */
+    /** Returns the suffix for a round's progress line. */
     String toProgress() {
         return counts.isEmpty()
                 ? ""

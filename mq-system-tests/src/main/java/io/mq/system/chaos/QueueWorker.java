@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** A member of the queue group. It acks most messages; now and then it nacks, releases, rejects, hangs, crashes or leaves. */
+/**
+ * A member of the queue group. It acks most messages; now and then it nacks, releases, rejects, hangs, crashes or
+ * leaves.
+ */
 final class QueueWorker implements Probe {
 
-    /** Short enough to expire within one life of a server. */
+    /** Short enough to expire between a server's start and its kill. */
     static final int LEASE_MILLIS = 1000;
 
     /** Long enough for a token to be settled after an election or a quick restart. */
@@ -26,18 +29,18 @@ final class QueueWorker implements Probe {
 
     private static final Duration HANG = Duration.ofMillis(LEASE_MILLIS * 3 / 2);
 
-    /** One batch in so many meets each kind of mishap. */
+    /** On average, each kind of worker fault hits one in this many batches. */
     private static final int MISHAP_ODDS = 40;
 
-    /** Work takes a while, so that a key's next message would be seen if it came too early. */
+    /** Processing takes time, so that a premature delivery of a key's next message can be observed. */
     private static final int WORK_MILLIS_MAX = 100;
 
     enum Kind {
         STREAM,
-        /** On a stream that brings several messages of a key at once. */
+        /** Uses a stream that delivers several messages with the same key at once. */
         KEY_RUNS,
         UNARY,
-        /** Unary, with a long lease, and without mishaps. */
+        /** Uses unary calls and a long lease, and never hangs, crashes or leaves. */
         STEADY
     }
 
@@ -57,10 +60,10 @@ final class QueueWorker implements Probe {
     private final FailedCalls failedCalls;
     private final GapClock gaps;
 
-    /** What it has yet to settle, or to settle again because no answer came: with the next connection, if need be. */
+    /** The settlements that are unsent or unanswered. They are retried on the next connection if necessary. */
     private final List<Task> tasks = new ArrayList<>();
 
-    /** @param gaps moved by each ack that is answered */
+    /** Creates a worker that records each confirmed ack in {@code gaps}. */
     QueueWorker(Kind kind, Random random, QueueLedger ledger, FailedCalls failedCalls, GapClock gaps) {
         this.kind = kind;
         this.random = random;
@@ -91,7 +94,7 @@ final class QueueWorker implements Probe {
         };
     }
 
-    /** @return false where the worker has crashed or left */
+    /** Leases and settles one batch. Returns false if the worker crashed or left. */
     boolean workOnBatch(Connection connection, Leases leases) {
         Leases.Leased leased = leases.take();
         List<Message> waiting = begin(leased.messages(), leased.askedAt());
@@ -112,7 +115,7 @@ final class QueueWorker implements Probe {
         }
     }
 
-    /** @return the messages of key runs that have to wait for an ack of the one before them */
+    /** Creates tasks for the messages, and returns those of key runs that must wait for their predecessor's ack. */
     private List<Message> begin(List<Message> messages, long askedAt) {
         List<Message> waiting = new ArrayList<>();
         Set<ByteString> keys = new HashSet<>();
@@ -161,7 +164,7 @@ final class QueueWorker implements Probe {
         tasks.forEach(task -> ledger.mayBeTakenBack(task.delivery));
     }
 
-    /** @return the keys of the messages that are not known to be acked */
+    /** Sends the pending settlements, and returns the keys of the messages that are not known to be acked. */
     private Set<ByteString> settle(Leases leases) {
         Set<ByteString> failedKeys = new HashSet<>();
         if (tasks.isEmpty()) {

@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Jobs, and the unreliable workers of one queue group. Leases and delays are left open from one round to the next. */
+/**
+ * A workload of producers and the unreliable workers of one queue group. Leases and delays carry over between rounds.
+ */
 final class QueueWorkload implements Workload {
 
     static final String GROUP = "chaos-workers";
@@ -23,10 +25,10 @@ final class QueueWorkload implements Workload {
     private static final String DEAD_LETTERS = TOPIC + ".dlq";
     private static final int PARTITIONS = 6;
 
-    /** A server that has just started is slow, and would often be killed with next to nothing done. */
+    /** A server is slow after startup. Without this minimum, it would often be killed before it has done any work. */
     private static final int ACKS_BEFORE_A_KILL = 50;
 
-    /** Several times the longest lease: a group in which nothing is acked for so long will not go on. */
+    /** A group without an ack for this long counts as stuck. This is several times the longest lease. */
     private static final Duration STANDSTILL = Duration.ofSeconds(60);
 
     private static final Duration POLL = Duration.ofMillis(20);
@@ -39,7 +41,7 @@ final class QueueWorkload implements Workload {
     private final TopicReader topic;
     private final TopicReader deadLetters;
 
-    /** Of all workers together, since any of them may be given what there is. */
+    /** All workers share this clock, because any of them may receive the available messages. */
     private final GapClock acks = new GapClock();
 
     private boolean isCreated;
@@ -60,17 +62,19 @@ final class QueueWorkload implements Workload {
         watcher = new QueueWorker(QueueWorker.Kind.STEADY, seeds, ledger, failedCalls, acks);
     }
 
-    /** Up to 240 messages a second. */
+    /** Returns a workload of up to 240 messages/s. */
     static QueueWorkload ofOneServer(long seed) {
         return new QueueWorkload(seed, 6, Duration.ofMillis(25));
     }
 
-    /** Up to 25 messages a second: each takes three agreements, and nodes have to start meanwhile. */
+    /**
+     * Returns a workload of up to 25 messages/s. Each needs three Raft commits, and restarting nodes need CPU time too.
+     */
     static QueueWorkload ofACluster(long seed) {
         return new QueueWorkload(seed, 2, Duration.ofMillis(80));
     }
 
-    /** Only once, so that a server which forgot the group's settings would show it. */
+    /** Creates the topics and the group only once, so that a loss of the group's settings is detected. */
     @Override
     public void create(Connection connection) {
         if (isCreated) {
@@ -108,7 +112,7 @@ final class QueueWorkload implements Workload {
         while (acks.moves() < before + ACKS_BEFORE_A_KILL) {
             if (System.nanoTime() > end) {
                 findings.lost(
-                        1, "hardly an ack was answered for %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                        1, "too few acks were confirmed within %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
@@ -140,7 +144,7 @@ final class QueueWorkload implements Workload {
                 || figures.getAcknowledged() + figures.getDead() != topic.messages()) {
             findings.lost(
                     1,
-                    "there are %d messages and %d dead letters, but the group says: %s"
+                    "there are %d messages and %d dead letters, but the group reports: %s"
                             .formatted(topic.messages(), deadLetters.messages(), figures));
         }
         long scheduled = TopicReader.describe(connection, JobProducer.LATER).getScheduled();
@@ -154,7 +158,7 @@ final class QueueWorkload implements Workload {
         }
     }
 
-    /** Works off what is left. What the group never delivers is found by the check that follows. */
+    /** Drains the queue. The next check reports any message that the group never delivered. */
     @Override
     public void end(Connection connection, Findings findings, PrintStream progress) {
         create(connection);
@@ -177,7 +181,7 @@ final class QueueWorkload implements Workload {
                 failedCalls.lasting().map(status -> ", such as " + status).orElse(""));
     }
 
-    /** More acks than this prove that messages come again, which they might do for ever. */
+    /** Returns the number of sent messages. More acks than this prove redelivery, which might never end. */
     private long sent() {
         return producers.stream().mapToLong(JobProducer::sent).sum();
     }
@@ -231,7 +235,7 @@ final class QueueWorkload implements Workload {
         return IntStream.range(0, PARTITIONS).mapToObj(ledger::end).toList();
     }
 
-    /** No message is sent twice, so none may stand twice. */
+    /** Returns 0, because the producers never retry. */
     @Override
     public long duplicated() {
         return 0;

@@ -8,28 +8,28 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** What a node has of a topic in its files. May be read while it writes: what is there in part is not there yet. */
+/** Reads a topic from a node's segment files. The node may be running; a partly written batch is ignored. */
 final class ReplicaFiles {
 
     private final Path shards;
     private final String topic;
 
-    /** @param dataDirectory the node's */
     ReplicaFiles(Path dataDirectory, String topic) {
         this.shards = dataDirectory.resolve("shards");
         this.topic = topic;
     }
 
-    /** The offset after the last message of a partition; 0 where there is none. */
+    /** Returns the end offset of a partition, or 0 if it has no messages. */
     long end(int partition) throws IOException {
         List<Path> segments = segments(Integer.toString(partition));
-        // The newest may be empty as yet.
+        // The newest segment may still be empty.
         for (int i = segments.size() - 1; i >= 0; i--) {
-            TreeMap<Long, Integer> batches = new TreeMap<>();
+            NavigableMap<Long, Integer> batches = new TreeMap<>();
             long end = scan(segments.get(i), batches);
             if (!batches.isEmpty()) {
                 return end;
@@ -38,21 +38,21 @@ final class ReplicaFiles {
         return 0;
     }
 
-    /** The checksum of each batch of a log, over all of its bytes, by the offset of its first message. */
-    TreeMap<Long, Integer> checksums(String log) throws IOException {
-        TreeMap<Long, Integer> batches = new TreeMap<>();
+    /** Returns a checksum of all bytes of each batch in a log, by base offset. */
+    NavigableMap<Long, Integer> checksums(String log) throws IOException {
+        NavigableMap<Long, Integer> batches = new TreeMap<>();
         for (Path segment : segments(log)) {
             var unused = scan(segment, batches);
         }
         return batches;
     }
 
-    /** The names of the topic's logs: {@code <partition>}, and {@code <partition>.<lane>} for a side log. */
+    /** Returns the names of the topic's logs: {@code <partition>}, or {@code <partition>.<number>} for a side log. */
     List<String> logs() throws IOException {
         return directories().stream().map(log -> log.getFileName().toString()).toList();
     }
 
-    /** The files of a log, which one shard has, the oldest first. */
+    /** Returns the segment files of a log, oldest first. They are all in one shard. */
     private List<Path> segments(String log) throws IOException {
         List<Path> segments = new ArrayList<>();
         for (Path directory : directories()) {
@@ -85,13 +85,13 @@ final class ReplicaFiles {
         }
     }
 
-    /** @return the offset after the last whole batch; 0 where there is none */
-    private static long scan(Path segment, TreeMap<Long, Integer> batches) throws IOException {
+    /** Adds the checksums of a segment's batches, and returns the offset after the last complete batch, or 0. */
+    private static long scan(Path segment, NavigableMap<Long, Integer> batches) throws IOException {
         ByteBuffer bytes;
         try {
             bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
         } catch (NoSuchFileException e) {
-            // Retention was here.
+            // Retention has deleted the segment.
             return 0;
         }
         long end = 0;

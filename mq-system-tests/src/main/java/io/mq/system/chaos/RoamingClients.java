@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients at work, each on a thread of its own: one whose connection breaks goes on with the next address. */
+/** Runs each client on its own thread. When a connection breaks, its client fails over to the next address. */
 final class RoamingClients implements Closeable {
 
     private static final Duration BETWEEN = Duration.ofMillis(50);
@@ -15,7 +15,6 @@ final class RoamingClients implements Closeable {
     private final Login login;
     private final List<Roaming> running = new ArrayList<>();
 
-    /** @param login how all of them come to the servers */
     RoamingClients(Login login) {
         this.login = login;
     }
@@ -23,8 +22,8 @@ final class RoamingClients implements Closeable {
     /**
      * Starts a client.
      *
-     * @param addresses to connect to, in this order
-     * @param deadline of its calls
+     * @param addresses the addresses to try, in order
+     * @param deadline the deadline of the client's calls
      */
     void start(Client client, List<String> addresses, Duration deadline) {
         Roaming started = new Roaming(client, addresses, deadline);
@@ -32,7 +31,7 @@ final class RoamingClients implements Closeable {
         started.thread.start();
     }
 
-    /** Closes their connections and waits for their ends. */
+    /** Closes the connections and waits for the clients' threads to end. */
     @Override
     public void close() {
         running.forEach(Roaming::stop);
@@ -74,7 +73,7 @@ final class RoamingClients implements Closeable {
             }
         }
 
-        /** @return whether the client may go on */
+        /** Connects and returns true, unless the client is stopping. */
         private synchronized boolean connect(String address) {
             if (!isStopping) {
                 connection = new Connection(address, login, deadline);

@@ -1,13 +1,15 @@
 package io.mq.system.chaos;
 
-/** How a producer sends, from which follows what its partition may look like. */
+/** How a producer sends, which determines what its partition may contain. */
 enum Sending {
-    /** One after the other, and again where the outcome is unknown: in order, none missing, some twice. */
+    /** Sends one message at a time and retries. Messages are in order and complete, but may be duplicated. */
     SERIAL,
-    /** As SERIAL, but by way of several nodes: what one had taken before it hung may be stored after its retry by another. */
+    /**
+     * Like SERIAL, but fails over between nodes. A message that a hung node had accepted may be stored after its retry.
+     */
     SERIAL_ELSEWHERE,
-    /** Many at a time, none of them twice: any order among those, some missing, none twice. */
+    /** Sends concurrently and never retries. Messages may be reordered or missing, but not duplicated. */
     PIPELINED,
-    /** Many at a time, and again where the outcome is unknown, as a producer with a number: in order, each exactly once. */
+    /** Sends concurrently and retries as an idempotent producer. Messages are stored in order and exactly once. */
     NUMBERED
 }

@@ -4,8 +4,8 @@ import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 
 /**
- * Sends one message after the other to its own partition, and one whose outcome it does not know again. So its messages
- * stand in the log in their order, none missing, some of the uncertain ones twice.
+ * Publishes one message at a time to its own partition, and retries if the outcome is unknown. Its messages must be
+ * stored in order and completely; only retried ones may be duplicated.
  */
 final class SerialProducer implements Probe {
 
@@ -52,7 +52,6 @@ final class SerialProducer implements Probe {
         next++;
     }
 
-    /** When it was answered. */
     @Override
     public GapClock gaps() {
         return gaps;

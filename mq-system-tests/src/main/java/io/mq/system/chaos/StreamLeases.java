@@ -18,7 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Leases on a stream of {@code Consume}. */
+/** Leases and settles messages on a {@code Consume} stream. */
 final class StreamLeases implements Leases, ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
 
     /** Longer than any fault keeps a node from answering. */
@@ -30,7 +30,7 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
     private ClientCallStreamObserver<ConsumeRequest> call;
     private boolean hasLeft;
 
-    /** How the stream has ended, once there is an empty list in both queues. */
+    /** The stream's final status. An empty list in each queue signals that it is set. */
     private volatile Status end = Status.OK;
 
     private StreamLeases(long openedAt) {

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 
 /**
- * A message whose whole content follows from who sent it and its number, so that one damaged byte shows.
+ * A message whose content is derived from its producer and sequence number, so that any damaged byte is detected.
  *
- * @param sequence counts a producer's messages from 0 on
+ * @param sequence the message's number within its producer, starting at 0
  */
 record TestMessage(long seed, int producer, long sequence) {
 
@@ -15,7 +15,7 @@ record TestMessage(long seed, int producer, long sequence) {
     private static final int SMALL_BYTES_MAX = 300;
     private static final int MEDIUM_BYTES_MAX = 60_000;
 
-    /** Some of them are so large that the journal only refers to them. */
+    /** Some messages are large enough that the journal stores only a reference to them. */
     private static final int LARGE_BYTES_MAX = 400_000;
 
     ByteString payload() {
@@ -35,7 +35,7 @@ record TestMessage(long seed, int producer, long sequence) {
         return random.nextInt(dice < 20 ? MEDIUM_BYTES_MAX : SMALL_BYTES_MAX);
     }
 
-    /** The message that these bytes claim to be; compare its payload with them. */
+    /** Returns the message that a payload's header identifies. Use {@link #is} to verify the rest of the payload. */
     static TestMessage claimedBy(ByteString payload, long seed) {
         ByteBuffer header = payload.asReadOnlyByteBuffer();
         return header.remaining() < HEADER_BYTES

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Reads a topic of which nothing is deleted, each time from where it was. */
+/** Incrementally reads a topic from which nothing is deleted. */
 final class TopicReader {
 
     private static final int PAGE_MESSAGES = 1000;
@@ -29,7 +29,7 @@ final class TopicReader {
         this.sink = sink;
     }
 
-    /** A topic that is not there, as that of dead letters may be at first, has no partitions. */
+    /** Describes a topic. A missing topic, such as a dead-letter topic before its first use, has no partitions. */
     static TopicDescription describe(Connection connection, String topic) {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
@@ -45,7 +45,7 @@ final class TopicReader {
         }
     }
 
-    /** @param isFull whether to read what was read before once more */
+    /** Passes the new messages to the sink, or all messages if {@code isFull} is set. */
     void read(Connection connection, boolean isFull, Findings findings) {
         Map<Integer, Long> before = Map.copyOf(ends);
         ends.clear();
@@ -54,7 +54,7 @@ final class TopicReader {
             read(connection, log, from, findings);
         }
         before.forEach((partition, end) -> findings.lost(
-                end - ends.getOrDefault(partition, 0L), "%s/%d no longer reaches %d".formatted(topic, partition, end)));
+                end - ends.getOrDefault(partition, 0L), "%s/%d now ends before offset %d".formatted(topic, partition, end)));
     }
 
     private void read(Connection connection, PartitionDescription log, long from, Findings findings) {
@@ -75,7 +75,7 @@ final class TopicReader {
                     : page.get(page.size() - 1).getOffset() + 1;
             findings.lost(
                     after - next - page.size(),
-                    "%s/%d has a hole from %d on".formatted(topic, log.getPartition(), next));
+                    "%s/%d is missing messages at or after offset %d".formatted(topic, log.getPartition(), next));
             next = after;
         }
         ends.put(log.getPartition(), next);

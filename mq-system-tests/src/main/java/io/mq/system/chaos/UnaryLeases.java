@@ -6,7 +6,7 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import java.util.List;
 
-/** Leases by {@code Receive} and {@code Settle}. */
+/** Leases and settles messages with {@code Receive} and {@code Settle}. */
 record UnaryLeases(Connection connection, QueueLedger ledger, String consumer, int leaseMillis) implements Leases {
 
     @Override

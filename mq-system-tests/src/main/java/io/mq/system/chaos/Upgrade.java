@@ -15,10 +15,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Exchanges the version of a cluster's nodes one by one, has one go back for a while, and ends the upgrade. */
+/** Upgrades a cluster node by node, temporarily downgrades one node, and finishes the upgrade. */
 final class Upgrade {
 
-    /** What a node of an old version says: where it has newer data, or finds only newer commands in the log. */
+    /** The message of an old version that finds newer data, or newer commands in the Raft log. */
     private static final Pattern REFUSAL =
             Pattern.compile("start the newer mq that wrote it|is unknown to this version of mq");
 
@@ -28,10 +28,7 @@ final class Upgrade {
     private final Path before;
     private final Path after;
 
-    /**
-     * @param before the jar that all nodes run
-     * @param after the jar that they are to run
-     */
+    /** Creates an upgrade from the server jar {@code before} to the server jar {@code after}. */
     Upgrade(Cluster cluster, Path before, Path after) {
         this.cluster = cluster;
         this.before = before;
@@ -54,7 +51,7 @@ final class Upgrade {
         FaultDice.restart(cluster, returning);
     }
 
-    /** From then on, a node can no longer go back: it is told why, and does no harm. */
+    /** Finishes the upgrade, and checks that a downgraded node now refuses to run and logs the reason. */
     private void end() throws IOException, InterruptedException, StuckException {
         Node node = cluster.nodes().get(0);
         raiseLevel(node);
@@ -67,28 +64,28 @@ final class Upgrade {
         cluster.start(node);
     }
 
-    /** The node that has just come back is handed its shards, and meanwhile tells its caller to try again. */
+    /** Retries on 503, which the restarted node returns while leadership is being transferred to it. */
     private void raiseLevel(Node node) throws IOException, InterruptedException, StuckException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/api/v1/cluster/upgrade"))
                 .POST(BodyPublishers.noBody())
                 .build();
         HttpClient http = HttpClient.newHttpClient();
-        long end = System.nanoTime() + ClusterRun.READY_LIMIT.toNanos();
+        long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
         HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
         while (answer.statusCode() == 503 && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             answer = http.send(request, BodyHandlers.ofString());
         }
         if (answer.statusCode() != 200) {
-            throw cluster.stuck("the upgrade does not end: " + answer.body());
+            throw cluster.stuck("the upgrade could not be finished: " + answer.body());
         }
     }
 
     private void awaitRefusal(Node node) throws InterruptedException, StuckException {
-        long end = System.nanoTime() + ClusterRun.READY_LIMIT.toNanos();
+        long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
         while (!REFUSAL.matcher(node.log()).find()) {
             if (System.nanoTime() > end) {
-                throw cluster.stuck("%s runs the version before, and does not say why it cannot".formatted(node.id()));
+                throw cluster.stuck("%s was downgraded after the upgrade was finished, but logged no refusal".formatted(node.id()));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -5,7 +5,10 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 
-/** Producers, consumers, and what they were promised. For the thread of the run; the clients have their own. */
+/**
+ * Producers and consumers, with a record of what the servers acknowledged. Only the run's thread calls this interface;
+ * the clients have their own threads.
+ */
 interface Workload {
 
     /** How often a server applies retention. */
@@ -13,19 +16,19 @@ interface Workload {
 
     String TOPIC = "chaos";
 
-    /** An election takes a second, and several in a row take many. */
+    /** The limit allows for many consecutive elections of about a second each. */
     Patience PATIENCE = new Patience(Duration.ofSeconds(60));
 
-    /** Creates what the clients need, or finds it. */
+    /** Creates the topics and groups that the clients need, unless they exist. */
     void create(Connection connection);
 
-    /** Has one message acknowledged by a server that is there. */
+    /** Publishes one message to a running server and waits for the acknowledgement. */
     void publishFirst(Connection connection);
 
     /**
-     * Starts what lives longer than a server, or has it go on.
+     * Starts or resumes the clients that run across server restarts.
      *
-     * @param addresses where all lives of the servers listen
+     * @param addresses the servers' addresses, which must not change at a restart
      */
     default void resume(List<String> addresses, Login login, Findings findings) {}
 
@@ -34,13 +37,13 @@ interface Workload {
 
     List<Client> clients();
 
-    /** The producers that send one message after the other; they are among {@link #clients}, too. */
+    /** Returns those of the {@link #clients} that publish one message at a time. */
     List<? extends Probe> serialProducers();
 
-    /** The consumer that measures gaps; it is not among {@link #clients}. */
+    /** Returns the consumer that measures gaps. It is not one of the {@link #clients}. */
     Probe watcher();
 
-    /** What was sent to each log group that has to keep up with the producers. */
+    /** Returns the ledgers of the log groups that must keep up with the producers. */
     default List<GroupLedger> groups() {
         return List.of();
     }
@@ -49,27 +52,27 @@ interface Workload {
 
     long acknowledged();
 
-    /** For each partition, the end of what has been acknowledged. */
+    /** Returns the acknowledged end offset of each partition. */
     List<Long> acknowledgedEnds();
 
-    /** Messages that were found twice and may be. */
+    /** Returns the number of duplicates that were found and are allowed. */
     long duplicated();
 
     default QueueReport queueReport() {
         return QueueReport.NONE;
     }
 
-    /** The topics of which nothing is ever deleted, so that each node has all of their logs in the end. */
+    /** Returns the topics from which nothing is deleted, so that every node must end up with all their logs. */
     default List<String> wholeTopics() {
         return List.of();
     }
 
-    /** Checks what came since the last check, while {@link #clients} rest. */
+    /** Checks the data that is new since the last check. The {@link #clients} must be stopped. */
     void check(Connection connection, Findings findings);
 
-    /** Checks what came since the last check, and then all that is kept once more. */
+    /** Checks the new data, and then all retained data again. */
     void checkAll(Connection connection, Findings findings);
 
-    /** Brings all work to its end; before the last check, while the server is there. */
+    /** Finishes all work. Call this before the last check, while the server is running. */
     void end(Connection connection, Findings findings, PrintStream progress);
 }

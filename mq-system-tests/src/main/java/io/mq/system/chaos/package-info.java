@@ -1,2 +1,4 @@
-/** Kills a server again and again under load, and checks after each restart that it kept its promises. */
+/**
+ * {@code mq chaos}: kills servers and injects other faults under load, and checks that no acknowledged data is lost.
+ */
 package io.mq.system.chaos;

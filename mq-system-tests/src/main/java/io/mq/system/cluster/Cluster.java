@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Servers on this machine that make one cluster. */
+/** A cluster of server processes on this machine. */
 public final class Cluster implements Closeable {
 
     private static final long POLL_MILLIS = 200;
@@ -27,16 +27,16 @@ public final class Cluster implements Closeable {
 
     private Login login = Login.NONE;
 
-    /** Guarded by this: nothing is started after the end, which may come from another thread. */
+    /** Guarded by this, so that no node starts after another thread has closed the cluster. */
     private boolean isClosed;
 
-    /** What a cluster may have, and need not. */
+    /** Optional features of a cluster. */
     public enum Feature {
         /** Each node's data is on a {@link SmallDisk}. */
         DISKS,
-        /** It is worth half a minute to have every later start take less. */
+        /** Spends half a minute on a {@link ClassArchive}, which speeds up every later start. */
         QUICK_STARTS,
-        /** TLS everywhere, and sign-in. */
+        /** All connections use TLS, and clients must authenticate. */
         SECURITY
     }
 
@@ -45,11 +45,11 @@ public final class Cluster implements Closeable {
     }
 
     /**
-     * Launches all nodes with empty directories.
+     * Launches all nodes with empty data directories.
      *
-     * @param options what they have in common; their directories are below its
-     * @param network closed with the cluster
-     * @param count 1 for a node that belongs to no cluster
+     * @param options the common options; each node gets a subdirectory of their directory
+     * @param network is closed with the cluster
+     * @param count the number of nodes; 1 launches a single node without clustering
      */
     public static Cluster launch(ServerOptions options, Network network, int count, Set<Feature> features)
             throws IOException, InterruptedException {
@@ -99,7 +99,7 @@ public final class Cluster implements Closeable {
                 .withArguments(arguments.toArray(String[]::new));
     }
 
-    /** A cluster of one loads what is needed for a larger one. */
+    /** Records the class archive with a one-node cluster, which loads the classes that a larger one needs. */
     private static ServerOptions recorded(ServerOptions options) throws IOException, InterruptedException {
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
         return ClassArchive.record(options.inDirectory(options.directory().resolve("classes"))
@@ -116,7 +116,7 @@ public final class Cluster implements Closeable {
                         cluster));
     }
 
-    /** @param authority where the first node's run puts what signs the others' certificates */
+    /** Secures all nodes. The first creates the CAs in {@code authority}, and the others use them. */
     private void secure(Path authority) throws IOException {
         for (Node node : nodes) {
             Login made = node.secure(node.number() == 0 ? "--new-authority" : "--authority", authority);
@@ -125,7 +125,7 @@ public final class Cluster implements Closeable {
         nodes.forEach(node -> node.comeAs(login));
     }
 
-    /** How clients come to any of the nodes. */
+    /** Returns the login that clients use for any node. */
     public Login login() {
         return login;
     }
@@ -138,20 +138,20 @@ public final class Cluster implements Closeable {
         return network;
     }
 
-    /** Launches a node that is dead, without waiting for it. */
+    /** Launches a stopped node without waiting until it is ready. */
     public synchronized void start(Node node) throws IOException {
         if (isClosed) {
-            throw new IOException("the cluster is closed, " + node.id() + " is not started again");
+            throw new IOException("the cluster is closed, " + node.id() + " cannot be started");
         }
         node.launch();
     }
 
-    /** The node that leads the first shard, as far as the nodes have said. */
+    /** Returns the leader of the first shard, according to the nodes' logs. */
     public Optional<Node> leader() {
         return find(RolesInLogs.leader(nodes.stream().map(Node::log)));
     }
 
-    /** The node that says who should lead, as far as the nodes have said. */
+    /** Returns the cluster coordinator, according to the nodes' logs. */
     public Optional<Node> coordinator() {
         return find(RolesInLogs.coordinator(nodes.stream().map(Node::log)));
     }
@@ -161,12 +161,12 @@ public final class Cluster implements Closeable {
                 nodes.stream().filter(node -> node.id().equals(wanted)).findFirst());
     }
 
-    /** Waits until every node says that it is a member which takes calls. */
+    /** Waits until every node passes its readiness check. */
     public void awaitReady(Duration limit) throws StuckException, InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (!areAllReady()) {
             if (!nodes.stream().allMatch(Node::isAlive)) {
-                throw stuck("a node has ended by itself");
+                throw stuck("a node exited unexpectedly");
             } else if (System.nanoTime() > end) {
                 throw stuck("not all nodes are ready after " + limit);
             }
@@ -183,7 +183,7 @@ public final class Cluster implements Closeable {
         return true;
     }
 
-    /** Says what is wrong and how each node is. */
+    /** Returns an exception with the given problem and the state of each node. */
     public StuckException stuck(String what) throws InterruptedException {
         StringBuilder text = new StringBuilder(what).append('\n');
         for (Node node : nodes) {
@@ -192,12 +192,12 @@ public final class Cluster implements Closeable {
         return new StuckException(text.toString());
     }
 
-    /** The memory of the node that has most, in MiB. */
+    /** Returns the largest resident set size of any node, in MiB. */
     public long residentMegabytesMax() {
         return nodes.stream().mapToLong(Node::residentMegabytes).max().orElse(0);
     }
 
-    /** Kills what runs and takes the network away. May be called twice, by any thread. */
+    /** Kills the nodes and removes the network. Idempotent and thread-safe. */
     @Override
     public synchronized void close() {
         if (!isClosed) {

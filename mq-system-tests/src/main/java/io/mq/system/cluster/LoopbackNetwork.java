@@ -2,7 +2,7 @@ package io.mq.system.cluster;
 
 import java.util.List;
 
-/** All nodes on this machine's loopback, with which nothing can be done. */
+/** Runs all nodes on the loopback interface, which supports no network faults. */
 public final class LoopbackNetwork implements Network {
 
     @Override
@@ -41,16 +41,16 @@ public final class LoopbackNetwork implements Network {
     }
 
     private static UnsupportedOperationException refused() {
-        return new UnsupportedOperationException("the loopback cannot be cut; ask canCut() and canSlow() first");
+        return new UnsupportedOperationException("loopback supports no network faults; check canCut() and canSlow() first");
     }
 
     @Override
     public void mend() {
-        // Nothing can have been done.
+        // No fault can have been injected.
     }
 
     @Override
     public void close() {
-        // There is nothing of its own.
+        // This network holds no resources.
     }
 }

@@ -6,21 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Each node in a network namespace of its own, joined by a bridge on which the clients are, too. Needs Linux, root and
- * the program {@code ip}. All names carry this process's id.
+ * Runs each node in its own network namespace. A bridge connects the nodes and the clients. Requires Linux, root and
+ * {@code ip}. All namespace and bridge names include this process's id.
  *
- * <p>What is to be lost is sent to a hardware address that nobody has. So nobody is told, as when a cable is cut: a
- * route that refuses would let the sender know at once.
+ * <p>Packets are dropped by sending them to an unused MAC address. The loss is silent, as with a cut cable, whereas a
+ * rejecting route would notify the sender at once.
  */
 public final class NamespaceNetwork implements Network {
 
     private static final String NOBODY = "02:00:00:00:00:01";
     private static final int BRIDGE_HOST = 254;
 
-    /** The first two of three numbers of the subnet come from the process's id, for runs side by side. */
+    /** The subnet's second and third octets are derived from the process id, so that parallel runs do not collide. */
     private static final int SECOND_NUMBER_FROM = 64;
 
-    /** Less than a loaded leader sends, so that its queue is full most of the time. */
+    /** The rate is below a loaded leader's traffic, so the queue is full most of the time. */
     private static final String SLOW = "tbf rate 4mbit burst 32kb latency 400ms";
 
     private final long pid = ProcessHandle.current().pid();
@@ -29,7 +29,7 @@ public final class NamespaceNetwork implements Network {
     private final int nodes;
     private final AtExit cleanup = AtExit.run("network-cleanup", this::takeAway);
 
-    /** How to undo what was done, the latest last. */
+    /** The commands that undo the injected faults, oldest first. */
     private final List<String> undo = new ArrayList<>();
 
     private boolean canSlow;
@@ -38,13 +38,17 @@ public final class NamespaceNetwork implements Network {
         this.nodes = nodes;
     }
 
-    /** Whether this process may make namespaces. */
+    /** Returns whether this process may create network namespaces. */
     public static boolean isPossible() {
         String trial = "mq-trial-" + ProcessHandle.current().pid();
         return Programs.tryRun("ip netns add " + trial) && Programs.tryRun("ip netns del " + trial);
     }
 
-    /** @throws IOException where something of it cannot be made; nothing is left then */
+    /**
+     * Creates the bridge and the namespaces.
+     *
+     * @throws IOException if a step fails; the earlier steps are then undone
+     */
     public static NamespaceNetwork open(int nodes) throws IOException {
         NamespaceNetwork network = new NamespaceNetwork(nodes);
         try {
@@ -77,7 +81,7 @@ public final class NamespaceNetwork implements Network {
         return "mq-%d-n%d".formatted(pid, node + 1);
     }
 
-    /** The end of a node's cable that is in the bridge. */
+    /** Returns the name of the bridge's end of a node's veth pair. */
     private String cable(int node) {
         return "mqv%dn%d".formatted(pid, node + 1);
     }
@@ -134,7 +138,7 @@ public final class NamespaceNetwork implements Network {
         cleanup.close();
     }
 
-    /** Removes the namespaces and the bridge, as far as they exist. */
+    /** Removes the namespaces and the bridge, if they exist. */
     private void takeAway() {
         for (int node = 0; node < nodes; node++) {
             Programs.tryRun("ip link del " + cable(node));

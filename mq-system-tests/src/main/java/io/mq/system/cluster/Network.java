@@ -5,34 +5,34 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What the nodes of a cluster reach each other and their clients by. Nodes are counted from 0.
+ * The network that connects a cluster's nodes and clients. Nodes are numbered from 0.
  *
- * <p><b>Threads.</b> One at a time. <b>Failure.</b> An {@link IOException} carries what the failed program has printed.
+ * <p><b>Threads.</b> Not thread-safe. <b>Failure.</b> An {@link IOException} includes the output of the failed command.
  */
 public interface Network extends Closeable {
 
-    /** The host by which nodes and clients reach a node. */
+    /** Returns the host address of a node. */
     String host(int node);
 
-    /** Words before a command that have it run where a node is; none where that is here. */
+    /** Returns the prefix that runs a command in a node's namespace, or an empty list if none is needed. */
     List<String> enter(int node);
 
-    /** Whether it can lose what is sent; without that, {@link #drop} and {@link #isolate} are refused. */
+    /** Returns whether {@link #drop} and {@link #isolate} are supported. */
     boolean canCut();
 
-    /** Whether {@link #slow} is possible. */
+    /** Returns whether {@link #slow} is supported. */
     boolean canSlow();
 
-    /** Loses without a word what one node sends to another; what comes back the other way arrives. */
+    /** Silently drops the packets from one node to another. The opposite direction is not affected. */
     void drop(int from, int to) throws IOException;
 
-    /** Loses without a word all that a node sends, and all that is sent to it. */
+    /** Silently drops all packets from and to a node. */
     void isolate(int node) throws IOException;
 
-    /** Has what a node sends wait in a queue that is emptied slowly, and lost where that is full. */
+    /** Limits a node's outbound bandwidth. Packets are queued, and dropped when the queue is full. */
     void slow(int node) throws IOException;
 
-    /** Undoes everything that was done to it. */
+    /** Undoes all injected faults. */
     void mend() throws IOException;
 
     @Override

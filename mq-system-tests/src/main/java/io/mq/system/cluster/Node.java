@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One server of a cluster, with the same addresses in all of its lives. For one thread at a time. */
+/** One server of a cluster, which keeps its addresses across restarts. Not thread-safe. */
 public final class Node {
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
@@ -29,16 +29,16 @@ public final class Node {
     private final NodeAddress address;
     private ServerOptions options;
 
-    /** For its data; empty where that is on the machine's. */
+    /** The node's own file system; empty if it uses the machine's. */
     private final Optional<SmallDisk> disk;
 
-    /** What signs its certificates; empty where it is open to everybody. */
+    /** The directory of the CAs that sign the node's certificates; empty if the node is not secured. */
     private Optional<Path> authority = Optional.empty();
 
     private Login login = Login.NONE;
     private HttpClient http = login.http();
 
-    /** Null before the first life. */
+    /** Null before the first launch. */
     private ServerProcess server;
 
     Node(int number, NodeAddress address, ServerOptions options, Optional<SmallDisk> disk) {
@@ -48,7 +48,7 @@ public final class Node {
         this.disk = disk;
     }
 
-    /** Counted from 0, as in {@link Network}. */
+    /** Returns the node's zero-based number, as used by {@link Network}. */
     public int number() {
         return number;
     }
@@ -57,7 +57,7 @@ public final class Node {
         return address.id();
     }
 
-    /** {@code host:port} of gRPC. */
+    /** Returns the gRPC address as {@code host:port}. */
     public String grpcAddress() {
         return address.grpc();
     }
@@ -66,7 +66,7 @@ public final class Node {
         return (authority.isPresent() ? "https://" : "http://") + address.http();
     }
 
-    /** The process of its present life. */
+    /** Returns the id of the most recently launched process. */
     public long pid() {
         return server.pid();
     }
@@ -76,10 +76,10 @@ public final class Node {
     }
 
     /**
-     * Has its next lives want TLS and sign-in.
+     * Enables TLS and authentication from the next start.
      *
-     * @param option of {@code mq secure} for the directory with the authorities
-     * @return how its administrator comes in, if one was made
+     * @param option the {@code mq secure} option that takes the CA directory
+     * @return the administrator's login, if an administrator was created
      */
     Login secure(String option, Path directory) throws IOException {
         authority = Optional.of(directory);
@@ -87,13 +87,13 @@ public final class Node {
                 options, option, directory.toString(), "--host", address.grpc().replaceFirst(":\\d+$", ""));
     }
 
-    /** Asks it as an administrator of the cluster. */
+    /** Sets the login for readiness checks. */
     void comeAs(Login administrator) {
         login = administrator;
         http = login.http();
     }
 
-    /** Has its next lives be those of another version. */
+    /** Sets the server jar for later starts. */
     public void runJar(Path jar) {
         options = options.withJar(jar);
     }
@@ -102,7 +102,7 @@ public final class Node {
         server = ServerProcess.launch(options);
     }
 
-    /** kill -9. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         if (server != null) {
             server.kill();
@@ -118,22 +118,22 @@ public final class Node {
     }
 
     /**
-     * SIGTERM.
+     * Sends SIGTERM and waits for the process to exit.
      *
-     * @return the status with which it ended
-     * @throws StuckException where it did not in time
+     * @return the exit status
+     * @throws StuckException if the process does not exit in time
      */
     public int stop(Duration timeout) throws StuckException, InterruptedException {
         server.terminate();
         Optional<Integer> status = server.awaitExit(timeout);
         if (status.isEmpty()) {
-            throw new StuckException("%s was to stop within %s and did not; its last lines are:%n%s"
+            throw new StuckException("%s did not stop within %s; its last log lines are:%n%s"
                     .formatted(id(), timeout, lastLines()));
         }
         return status.get();
     }
 
-    /** Deletes all that a dead node has stored. A secured one gets new certificates, as an operator would make them. */
+    /** Deletes all data of a stopped node. A secured node gets new certificates, as it would from an operator. */
     public void loseData() throws IOException {
         List<Path> deepestFirst;
         try (Stream<Path> paths = Files.walk(dataDirectory())) {
@@ -149,12 +149,16 @@ public final class Node {
         }
     }
 
-    /** @throws IllegalStateException where it has no disk of its own */
+    /**
+     * Returns the node's own file system.
+     *
+     * @throws IllegalStateException if it has none
+     */
     public SmallDisk disk() {
-        return disk.orElseThrow(() -> new IllegalStateException(id() + " has no disk of its own"));
+        return disk.orElseThrow(() -> new IllegalStateException(id() + " has no separate file system"));
     }
 
-    /** Once it is dead. */
+    /** Unmounts the node's file system, if any. The node must be stopped. */
     void unmount() {
         disk.ifPresent(mounted -> {
             try {
@@ -169,12 +173,12 @@ public final class Node {
         return server != null && server.isAlive();
     }
 
-    /** The line in which its present life, or the log of any, reports that memory ran out. */
+    /** Finds an out-of-memory error in the latest process's crash report or in the node's log. */
     public Optional<String> findOutOfMemory() {
         return server == null ? Optional.empty() : server.findOutOfMemory();
     }
 
-    /** Whether it says that it is a member which takes calls. */
+    /** Returns whether the node passes its readiness check. */
     boolean isReady() throws InterruptedException {
         try {
             return askReadiness().statusCode() == 200;
@@ -190,28 +194,28 @@ public final class Node {
         return http.send(request, BodyHandlers.ofString());
     }
 
-    /** What it says of itself, and what it printed last, for people. */
+    /** Returns a diagnostic text with the node's health, the path of a thread dump, and the last log lines. */
     String describe() throws InterruptedException {
         String health;
         try {
             HttpResponse<String> answer = askReadiness();
             health = answer.statusCode() + " " + answer.body();
         } catch (IOException e) {
-            health = "no answer: " + e;
+            health = "no response: " + e;
         }
         return "--- %s, process %s, /health/ready: %s%n%s%n%s%n"
-                .formatted(id(), isAlive() ? "runs" : "has ended", health, dumpThreads(), lastLines());
+                .formatted(id(), isAlive() ? "is running" : "has exited", health, dumpThreads(), lastLines());
     }
 
-    /** Dumps its threads into a file, and says where that is. */
+    /** Writes a thread dump, and returns a message with its path. */
     public String dumpThreads() {
         if (!isAlive()) {
             return "";
         }
         try {
-            return "what its threads do is in " + server.dumpThreads();
+            return "thread dump: " + server.dumpThreads();
         } catch (IOException e) {
-            return "what its threads do is not known: " + e;
+            return "the thread dump failed: " + e;
         }
     }
 
@@ -220,12 +224,12 @@ public final class Node {
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
     }
 
-    /** What all its lives have printed as errors and log. */
+    /** Returns the node's standard error output, including that of earlier processes. */
     public String log() {
         return server == null ? "" : server.errors();
     }
 
-    /** The memory that it has of the machine, in MiB. */
+    /** Returns the resident set size in MiB. */
     long residentMegabytes() {
         return isAlive() ? server.residentMegabytes() : 0;
     }

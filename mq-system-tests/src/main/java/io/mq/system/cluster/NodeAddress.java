@@ -4,16 +4,16 @@ import io.mq.system.process.Ports;
 import java.io.IOException;
 
 /**
- * Where a node is reached, in all of its lives.
+ * The addresses of a node, which do not change at a restart.
  *
- * @param id its name in the cluster
- * @param grpc {@code host:port}
- * @param http {@code host:port}
- * @param cluster {@code host:port}; the port after it is the node's, too
+ * @param id the node id
+ * @param grpc the gRPC {@code host:port}
+ * @param http the HTTP {@code host:port}
+ * @param cluster the cluster {@code host:port}; the node also uses the next port
  */
 record NodeAddress(String id, String grpc, String http, String cluster) {
 
-    /** The ports are free on this machine, and so in a namespace that is new. */
+    /** Chooses ports that are free on this machine, and therefore also in a new namespace. */
     static NodeAddress choose(int number, String host) throws IOException {
         return new NodeAddress(
                 "n" + (number + 1),

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Programs of this machine that do their work at once. */
+/** Runs short-lived system commands. */
 final class Programs {
 
     private Programs() {}
 
     /**
-     * Runs one and waits for its end.
+     * Runs a command and waits for it to exit.
      *
-     * @param line words with a blank between them
-     * @throws IOException where it is not there or fails, with what it printed
+     * @param line the program and its arguments, separated by spaces
+     * @throws IOException if the program is missing or fails; the message includes its output
      */
     static void run(String line) throws IOException {
         Process process = new ProcessBuilder(List.of(line.split(" ")))
@@ -22,11 +22,11 @@ final class Programs {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();
         if (status != 0) {
-            throw new IOException("'%s' ended with status %d: %s".formatted(line, status, printed.strip()));
+            throw new IOException("'%s' exited with status %d: %s".formatted(line, status, printed.strip()));
         }
     }
 
-    /** Runs one that need not succeed. */
+    /** Runs a command, and returns whether it succeeded. */
     static boolean tryRun(String line) {
         try {
             run(line);

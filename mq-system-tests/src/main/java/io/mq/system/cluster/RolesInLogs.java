@@ -6,29 +6,29 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Who leads and who is the coordinator, as the nodes have logged it. */
+/** Finds the leader and the cluster coordinator in the nodes' logs. */
 final class RolesInLogs {
 
-    /** A replica's name is its node's, a dot and a number. The first shard is the catalog's. */
+    /** A replica's name is its node id, a dot and a number. Shard 0 holds the catalog. */
     private static final Pattern LEADS = Pattern.compile("Shard 0, term (\\d+): (\\S+)\\.[^.\\s]+ leads");
 
-    /** The first of a view is the coordinator. */
+    /** The first member of a JGroups view is the coordinator. */
     private static final Pattern VIEW =
             Pattern.compile("Nodes that are there: (?:MergeView::)?\\[[^|\\s]+\\|(\\d+)] \\(\\d+\\) \\[([^],\\s]+)");
 
     private RolesInLogs() {}
 
-    /** The id of the node that leads the first shard in the latest term that any log tells of. */
+    /** Returns the node id of shard 0's leader in the latest logged term. */
     static Optional<String> leader(Stream<String> logs) {
         return latest(LEADS, logs);
     }
 
-    /** The id of the node that is the first in the latest view that any log tells of. */
+    /** Returns the id of the first node in the latest logged view. */
     static Optional<String> coordinator(Stream<String> logs) {
         return latest(VIEW, logs);
     }
 
-    /** @param pattern of a number that grows, and a node's id */
+    /** Returns the node id (group 2) of the match with the highest number (group 1). */
     private static Optional<String> latest(Pattern pattern, Stream<String> logs) {
         return logs.flatMap(log -> pattern.matcher(log).results())
                 .max(Comparator.comparingLong(RolesInLogs::number))

@@ -6,15 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file system of its own for what a node stores, which can be full without harm to anything else. Needs Linux, root,
- * and the programs {@code mkfs.ext4} and {@code mount} with loop devices.
+ * A separate file system for a node's data, which can be filled without affecting the machine. Requires Linux, root,
+ * {@code mkfs.ext4}, {@code mount} and loop devices.
  */
 public final class SmallDisk implements Closeable {
 
-    /** Sparse: far more than a node stores in a long run. */
+    /** The size of the sparse image, which is far more than a node stores in a long run. */
     private static final long BYTES = 6L << 30;
 
-    /** The smallest piece with which the rest of the disk is filled. */
+    /** The smallest allocation that is tried when the disk is filled. */
     private static final long SMALLEST_PIECE_BYTES = 4096;
 
     private final Path image;
@@ -25,7 +25,7 @@ public final class SmallDisk implements Closeable {
         this.at = at;
     }
 
-    /** Whether this process may make one. */
+    /** Returns whether this process can create, mount and fill such a file system. */
     public static boolean isPossible() {
         try {
             Path trial = Files.createTempDirectory("mq-disk");
@@ -42,7 +42,7 @@ public final class SmallDisk implements Closeable {
         }
     }
 
-    /** @param at an empty directory, created where it is missing */
+    /** Creates an image and mounts it at an empty directory, which is created if necessary. */
     static SmallDisk mount(Path image, Path at) throws IOException {
         Files.createDirectories(at);
         Programs.run("truncate -s %d %s".formatted(BYTES, image));
@@ -52,7 +52,7 @@ public final class SmallDisk implements Closeable {
         return new SmallDisk(image, at);
     }
 
-    /** Leaves no room, until everything on it is deleted. */
+    /** Allocates all free space to a filler file. */
     public void fill() throws IOException {
         Path filler = at.resolve("filler");
         long piece = at.toFile().getUsableSpace();
@@ -67,7 +67,7 @@ public final class SmallDisk implements Closeable {
         }
     }
 
-    /** Leaves about so many bytes, until {@link #removeFiller()}. */
+    /** Fills the disk until about {@code freeBytes} remain. {@link #removeFiller()} undoes this. */
     public synchronized void fillUpTo(long freeBytes) throws IOException {
         Path filler = at.resolve("filler");
         long filled = Files.exists(filler) ? Files.size(filler) : 0;

@@ -1,6 +1,6 @@
 package io.mq.system.cluster;
 
-/** A cluster did not come back although nothing is broken any more; the message has what each node says. */
+/** Thrown if a cluster does not recover after all faults are repaired. The message describes the state of the nodes. */
 public final class StuckException extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -1,2 +1,2 @@
-/** Several servers that make a cluster, the network between them, and what can be done to both. */
+/** Runs a cluster of server processes on one machine, and injects process, network and disk faults. */
 package io.mq.system.cluster;

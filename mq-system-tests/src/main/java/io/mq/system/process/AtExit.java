@@ -1,6 +1,6 @@
 package io.mq.system.process;
 
-/** Runs a task when this process ends, also by Ctrl-C, unless it is closed before. */
+/** A shutdown hook that runs when the JVM exits, including on Ctrl-C, unless it is closed first. */
 public final class AtExit implements AutoCloseable {
 
     private final Thread hook;
@@ -9,20 +9,20 @@ public final class AtExit implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** @param what the task, which may run while other threads still use what it cleans up */
+    /** Registers a task. It may run while other threads still use the resources that it cleans up. */
     public static AtExit run(String name, Runnable what) {
         Thread hook = new Thread(what, name);
         Runtime.getRuntime().addShutdownHook(hook);
         return new AtExit(hook);
     }
 
-    /** Withdraws the task. */
+    /** Removes the hook. */
     @Override
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The process is ending, and the task runs.
+            // The JVM is already shutting down, so the hook runs.
         }
     }
 }

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The virtual machine's class data sharing, for runs that start a server hundreds of times: a start takes a quarter
- * less where the classes need not be parsed and verified again.
+ * Records a class data sharing (CDS) archive for runs that start a server many times. Startup takes a quarter less
+ * time, because classes are not parsed and verified again.
  */
 public final class ClassArchive {
 
-    /** Writing the archive is part of the exit. */
+    /** The JVM writes the archive while it exits. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     /** From this many starts on, the archive saves more time than it takes to record. */
@@ -18,19 +18,19 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** Whether a run of so many starts takes less time with an archive. */
+    /** Returns whether an archive shortens a run with this number of starts. */
     public static boolean isWorthIt(int starts) {
         return starts > STARTS_MIN;
     }
 
-    /** Starts and stops a server once, for the archive of what it loads; returns options that use it. */
+    /** Starts and stops a server to record the archive, and returns options that use it. */
     public static ServerOptions record(ServerOptions options) throws IOException, InterruptedException {
         Path archive = options.directory().resolve("classes.jsa");
         try (ServerProcess server = ServerProcess.start(
                 options.withJvm("-XX:ArchiveClassesAtExit=" + archive).withJvm("-Xlog:cds=error"))) {
             server.terminate();
             if (server.awaitExit(EXIT_TIMEOUT).isEmpty()) {
-                throw new IOException("the server did not end within " + EXIT_TIMEOUT);
+                throw new IOException("the server did not exit within " + EXIT_TIMEOUT);
             }
         }
         return options.withJvm("-XX:SharedArchiveFile=" + archive);

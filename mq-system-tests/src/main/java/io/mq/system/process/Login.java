@@ -26,21 +26,21 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * How clients come to a server: over TLS or not, and as whom. Secrets stay in their files.
+ * A client's TLS settings and credentials. It holds the paths of secrets, not their values.
  *
- * @param authorities PEM: who may vouch for the server; empty for plain text
- * @param user empty for one with a token, or for nobody
- * @param secret the user's password, or the token; empty for nobody
+ * @param authorities a PEM file of trusted CA certificates; empty for plaintext
+ * @param user the user name; empty for a token or for anonymous access
+ * @param secret a file with the password or token; empty for anonymous access
  */
 public record Login(Optional<Path> authorities, Optional<String> user, Optional<Path> secret) {
 
-    /** In plain text, and as nobody. */
+    /** Anonymous access without TLS. */
     public static final Login NONE = new Login(Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** With mq's own client. */
+    /** Applies this login to a Java client. */
     public MqClient.Builder enter(MqClient.Builder client) {
         authorities.ifPresent(client::tls);
         user.ifPresentOrElse(
@@ -49,7 +49,7 @@ public record Login(Optional<Path> authorities, Optional<String> user, Optional<
         return client;
     }
 
-    /** With gRPC alone. */
+    /** Returns a builder for a gRPC channel that uses this login. */
     public NettyChannelBuilder channel(String address) {
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget(address, channelCredentials());
         authorization().ifPresent(header -> {
@@ -73,14 +73,14 @@ public record Login(Optional<Path> authorities, Optional<String> user, Optional<
         }
     }
 
-    /** With HTTP. */
+    /** Returns a builder for an HTTP request with these credentials. */
     public HttpRequest.Builder request(URI uri) {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri);
         authorization().ifPresent(header -> request.header("Authorization", header));
         return request;
     }
 
-    /** For any number of {@link #request}s. */
+    /** Returns a reusable HTTP client with these TLS settings, to send a {@link #request}. */
     public HttpClient http() {
         HttpClient.Builder client = HttpClient.newBuilder();
         authorities.ifPresent(file -> client.sslContext(trusting(file)));

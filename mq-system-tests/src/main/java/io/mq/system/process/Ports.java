@@ -10,18 +10,19 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Chooses TCP ports for servers that start later. A server listens only after its boot, and not between two runs, so a
- * chosen port is reserved by binding the UDP port of the same number. Other processes that use this class see that, too.
+ * Chooses TCP ports for servers that start later. A server does not hold its port during startup or while it is down,
+ * so the port is reserved by binding the UDP port with the same number. This also works across processes that use this
+ * class.
  */
 public final class Ports {
 
     /** Above the ports of the unit tests. */
     private static final int FIRST = 30_001;
 
-    /** Below the ports that the system gives to outgoing connections. */
+    /** Below the system's ephemeral ports. */
     private static final int LAST = 32_760;
 
-    /** More than all servers of a run need at one time, and few enough for several processes. The oldest is released. */
+    /** Enough for all servers of a run, while leaving ports for other processes. Beyond it, the oldest is released. */
     private static final int RESERVATIONS_MAX = 256;
 
     private static final int ATTEMPTS_MAX = 10_000;
@@ -44,7 +45,7 @@ public final class Ports {
                 return first;
             }
         }
-        throw new IllegalStateException("no %d free ports in a row from %d to %d".formatted(count, FIRST, LAST));
+        throw new IllegalStateException("no %d consecutive free ports from %d to %d".formatted(count, FIRST, LAST));
     }
 
     private static boolean tryReserve(int port) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The data directory of a server that has not run yet, secured as a user does it. */
+/** Secures a server's data directory with {@code mq secure}, as a user would. */
 public final class SecuredDirectory {
 
     private SecuredDirectory() {}
@@ -19,8 +19,8 @@ public final class SecuredDirectory {
     /**
      * Runs {@code mq secure}.
      *
-     * @param more options of it
-     * @return how its administrator comes in; nobody where none was made
+     * @param more additional options for the command
+     * @return the administrator's login, or an anonymous login if no administrator was created
      */
     public static Login secure(ServerOptions server, String... more) throws IOException {
         Files.createDirectories(server.directory());
@@ -41,7 +41,7 @@ public final class SecuredDirectory {
             throw new IOException("`mq secure` failed:%n%s".formatted(Files.readString(errors)));
         }
         JsonObject made = JsonParser.parseString(printed).getAsJsonObject();
-        // Beside the data, which may get lost.
+        // The copy is outside the data directory, which a fault may delete.
         Path ca = server.directory().resolve("ca.pem");
         Files.copy(Path.of(made.get("ca").getAsString()), ca, StandardCopyOption.REPLACE_EXISTING);
         Optional<Path> authorities = Optional.of(ca);

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How to start a server.
+ * The options for starting a server process.
  *
  * @param jar the runnable jar
- * @param directory its working directory, with the data below it
+ * @param directory the working directory, which contains the data directory
  * @param settings configuration keys and their values
  * @param arguments command line options
- * @param jvm options of the virtual machine
- * @param launcher words before the command, such as those that enter a network namespace; none to start it directly
+ * @param jvm JVM options
+ * @param launcher a command prefix, for example to enter a network namespace; empty to start the JVM directly
  */
 public record ServerOptions(
         Path jar,
@@ -29,14 +29,14 @@ public record ServerOptions(
 
     private static final String JAR_PROPERTY = "mq.system.server-jar";
 
-    /** A system property with the options that {@code ./mq server} gives the virtual machine, which may end with {@code @} and a file. */
+    /** The system property with the JVM options of {@code ./mq server}. Its value may end with an {@code @file}. */
     private static final String SHIPPED_PROPERTY = "mq.system.server-jvm";
 
-    /** Everything must hold on the smallest heap that mq supports, whatever the machine has. */
+    /** Tests must pass on the smallest heap that mq supports, regardless of the machine's memory. */
     private static final List<String> SMALL_HEAP =
             List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
 
-    /** Speed and memory are not at stake as a rule, and with these a start takes a third of the processors' time. */
+    /** These options cut the CPU time of startup to a third. Most tests do not depend on throughput or memory use. */
     private static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
             // Most methods of a boot run too few times to repay their compilation.
@@ -51,7 +51,7 @@ public record ServerOptions(
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 
-    /** A server on free ports with its data in {@code directory}. */
+    /** Returns the options for a server on free ports, with its data in {@code directory}. */
     public static ServerOptions in(Path directory) {
         String jar = System.getProperty(JAR_PROPERTY);
         if (jar == null) {
@@ -66,12 +66,12 @@ public record ServerOptions(
                 List.of());
     }
 
-    /** With the virtual machine's options as a user has them, for figures. */
+    /** Uses the production JVM options, for measurements. */
     public ServerOptions asShipped() {
         return new ServerOptions(jar, directory, settings, arguments, shipped(), launcher);
     }
 
-    /** Options that replace the file, as MQ_JAVA_OPTS does, stay as they are. */
+    /** Adds the small heap, unless custom options such as MQ_JAVA_OPTS have replaced the options file. */
     private static Stream<String> onSmallHeap(List<String> options) {
         boolean hasFile = options.get(options.size() - 1).startsWith("@");
         return Stream.concat(options.stream(), hasFile ? SMALL_HEAP.stream() : Stream.empty());
@@ -80,7 +80,7 @@ public record ServerOptions(
     private static List<String> shipped() {
         String options = System.getProperty(SHIPPED_PROPERTY, "-Xmx256m -XX:+UseSerialGC")
                 .trim();
-        // A file comes last, and its name alone may have blanks in it.
+        // An @file comes last, and is the only option that may contain spaces.
         int at = options.indexOf('@');
         boolean isFile = at >= 0 && Files.exists(Path.of(options.substring(at + 1)));
         Stream<String> words =
@@ -90,7 +90,7 @@ public record ServerOptions(
                 .toList();
     }
 
-    /** With another version of the server. */
+    /** Uses another server jar, such as that of a released version. */
     public ServerOptions withJar(Path other) {
         return new ServerOptions(other.toAbsolutePath(), directory, settings, arguments, jvm, launcher);
     }
@@ -105,7 +105,7 @@ public record ServerOptions(
         return new ServerOptions(jar, directory, more, arguments, jvm, launcher);
     }
 
-    /** With one more option of the virtual machine. */
+    /** Adds a JVM option. */
     public ServerOptions withJvm(String option) {
         List<String> more = new ArrayList<>(jvm);
         more.add(option);
@@ -116,17 +116,17 @@ public record ServerOptions(
         return new ServerOptions(jar, directory, settings, List.of(replacing), jvm, launcher);
     }
 
-    /** The same server with its files elsewhere. */
+    /** Uses another working directory. */
     public ServerOptions inDirectory(Path other) {
         return new ServerOptions(jar, other.toAbsolutePath(), settings, arguments, jvm, launcher);
     }
 
-    /** Started by another program, which must become the server and not only start it: signals are for the server. */
+    /** Starts the server through a launcher, which must exec the JVM so that signals reach the server. */
     public ServerOptions launchedBy(List<String> words) {
         return new ServerOptions(jar, directory, settings, arguments, jvm, List.copyOf(words));
     }
 
-    /** With the same gRPC port in all lives of the server, for clients that live longer. */
+    /** Keeps the gRPC port across restarts, so that clients can reconnect. */
     public ServerOptions onOnePort() throws IOException {
         return withArguments("--addr", "127.0.0.1:" + Ports.free(), "--http-addr", "127.0.0.1:0", "--data-dir", "data");
     }

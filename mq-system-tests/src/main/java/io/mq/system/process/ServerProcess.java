@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A running {@code mq-server.jar}. What it prints is kept in files beside its data directory. */
+/** A running {@code mq-server.jar}. Its standard error is appended to {@code server.err} in its working directory. */
 public final class ServerProcess implements Closeable {
 
     /** Several servers that boot at once on two cores take half a minute each, and longer beside other work. */
@@ -31,7 +31,7 @@ public final class ServerProcess implements Closeable {
     private final Path errors;
     private final CompletableFuture<Greeting> greeting;
 
-    /** What a server says when it is ready: one address of each kind. */
+    /** The gRPC and HTTP address that a server prints when it is ready. */
     private record Greeting(String grpc, String http) {}
 
     private ServerProcess(Process process, Path errors, CompletableFuture<Greeting> greeting) {
@@ -80,10 +80,14 @@ public final class ServerProcess implements Closeable {
         } catch (IOException e) {
             greeting.completeExceptionally(e);
         }
-        greeting.completeExceptionally(new IOException("the server ended before it was ready"));
+        greeting.completeExceptionally(new IOException("the server exited before it was ready"));
     }
 
-    /** @throws IOException with what the server printed, where it ended instead */
+    /**
+     * Waits until the server prints that it is ready.
+     *
+     * @throws IOException if it exits or times out; the message includes its error output
+     */
     public void awaitReady() throws IOException {
         try {
             greeting.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -95,12 +99,12 @@ public final class ServerProcess implements Closeable {
         }
     }
 
-    /** {@code host:port} of gRPC; call it on a ready server. */
+    /** Returns the gRPC address as {@code host:port}. The server must be ready. */
     public String grpcAddress() {
         return greeting.join().grpc;
     }
 
-    /** {@code http://host:port}; call it on a ready server. */
+    /** Returns the base URL, such as {@code http://host:port}. The server must be ready. */
     public String httpUrl() {
         return greeting.join().http;
     }
@@ -113,7 +117,7 @@ public final class ServerProcess implements Closeable {
         return process.isAlive();
     }
 
-    /** Everything that servers in this directory have written to their error output. */
+    /** Returns the standard error output of all servers that have run in this directory. */
     public String errors() {
         try {
             return Files.exists(errors) ? Files.readString(errors) : "";
@@ -122,7 +126,7 @@ public final class ServerProcess implements Closeable {
         }
     }
 
-    /** The line that reports that memory ran out, in the crash report of this process or in the error output. */
+    /** Finds an out-of-memory error in the crash report of this process or in the error output. */
     public Optional<String> findOutOfMemory() {
         Path crashReport = errors.resolveSibling("hs_err_pid%d.log".formatted(pid()));
         try {
@@ -135,12 +139,12 @@ public final class ServerProcess implements Closeable {
         }
     }
 
-    /** Writes down what its threads do, beside what it printed. */
+    /** Writes a thread dump to the working directory, and returns its path. */
     public Path dumpThreads() throws IOException {
         return diagnose("Thread.print -l", "threads.txt");
     }
 
-    /** What is left of its heap after a full collection. */
+    /** Returns the heap usage after a full GC. */
     public long liveHeapBytes() throws IOException {
         // The last line is "Total <instances> <bytes>".
         String histogram =
@@ -159,7 +163,7 @@ public final class ServerProcess implements Closeable {
         return output;
     }
 
-    /** The memory that it has of the machine, in MiB; 0 where the machine does not tell. */
+    /** Returns the resident set size in MiB, or 0 if it is unavailable. */
     public long residentMegabytes() {
         try (Stream<String> lines = Files.lines(Path.of("/proc", Long.toString(pid()), "status"))) {
             return lines.filter(line -> line.startsWith("VmRSS:"))
@@ -171,23 +175,23 @@ public final class ServerProcess implements Closeable {
         }
     }
 
-    /** kill -9, and its end. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
         join();
     }
 
-    /** SIGTERM, without waiting. */
+    /** Sends SIGTERM without waiting. */
     public void terminate() {
         process.destroy();
     }
 
-    /** SIGSTOP: it stays, and does nothing. */
+    /** Suspends the process with SIGSTOP. */
     public void pause() throws IOException {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Resumes the process with SIGCONT. */
     public void resume() throws IOException {
         signal("CONT");
     }
@@ -205,7 +209,7 @@ public final class ServerProcess implements Closeable {
         }
     }
 
-    /** The exit status, once the process has ended; empty where it has not after this time. */
+    /** Waits for the process to exit, and returns its status, or empty after the timeout. */
     public Optional<Integer> awaitExit(Duration timeout) throws InterruptedException {
         return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 ? Optional.of(process.exitValue())
@@ -216,7 +220,7 @@ public final class ServerProcess implements Closeable {
         process.onExit().join();
     }
 
-    /** Kills the process if it is still there. */
+    /** Kills the process if it is still running. */
     @Override
     public void close() {
         kill();

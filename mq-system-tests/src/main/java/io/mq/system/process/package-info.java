@@ -1,2 +1,2 @@
-/** The server as a process of its own, and what can be done to one. */
+/** Starts, secures, inspects and stops a server process. */
 package io.mq.system.process;

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The exit statuses of commands, and the options and further commands that they name when they are asked for help. */
+/** Records the exit statuses of commands, and the options and subcommands in their help. */
 final class CommandPromises {
 
-    /** An option, with {@code =} where it takes a value; or a command with its description behind it. */
+    /** Matches an option, with {@code =} if it takes a value, or a subcommand that is followed by its description. */
     private static final Pattern NAMED = Pattern.compile("^ {2,}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
 
     private static final String CLI = "mq ";
@@ -19,11 +19,11 @@ final class CommandPromises {
     private CommandPromises() {}
 
     /**
-     * Runs the server's jar with each line, or the command line's jar of the same build with a line that begins with {@code mq}.
+     * Runs each command with the server jar, or with the CLI jar of the same build if it begins with {@code mq}.
      *
-     * @param jar of the server
-     * @param commands the arguments of each, with blanks between them
-     * @param url of a running server, for {@code URL} among the arguments
+     * @param jar the options that name the server jar
+     * @param commands the arguments of each command, separated by spaces
+     * @param url a running server's URL, which replaces {@code URL} in the arguments
      */
     static Promises of(ServerOptions jar, Iterable<String> commands, String url) throws IOException {
         Promises promises = new Promises();

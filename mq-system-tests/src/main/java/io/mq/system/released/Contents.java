@@ -28,12 +28,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** All that a server has stored, as it tells its clients. */
+/** Reads all of a server's stored data through its APIs. */
 final class Contents {
 
     private static final int MESSAGE_BYTES_MAX = 32 << 20;
 
-    /** Longer payloads are told by their size and checksum. */
+    /** Longer payloads are recorded as their size and checksum. */
     private static final int SHOWN_BYTES_MAX = 40;
 
     private final MessageQueueServiceBlockingStub calls;
@@ -43,7 +43,7 @@ final class Contents {
         this.calls = calls;
     }
 
-    /** @param server one that does not change meanwhile, but for the producers that are asked for */
+    /** Reads an otherwise idle server. As a side effect, this increments the epochs of the idempotent producers. */
     static Promises read(ServerProcess server)
             throws IOException, InterruptedException, StatusException, TimeoutException {
         ManagedChannel channel = NettyChannelBuilder.forTarget(server.grpcAddress())
@@ -78,7 +78,7 @@ final class Contents {
                             "created at " + instant(topic.getCreatedAt()),
                             "config " + config(topic.getConfig()),
                             "partitions " + topic.getPartitionsCount()));
-            // Its scheduled message joins it a year after the recording.
+            // The scheduled message of such a topic is appended a year after the recording.
             if (!name.startsWith("later-")) {
                 topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
             }
@@ -110,7 +110,7 @@ final class Contents {
                             .build())
                     .getMessagesList();
             if (messages.isEmpty()) {
-                throw new IllegalStateException("%s has nothing at %d".formatted(heading, next));
+                throw new IllegalStateException("%s has no message at offset %d".formatted(heading, next));
             }
             found.add(heading, messages.stream().map(Contents::message).toList());
             next = messages.get(messages.size() - 1).getOffset() + 1;
@@ -170,7 +170,7 @@ final class Contents {
                         instant(partition.getCommittedAt()));
     }
 
-    /** To ask for what a producer has sent is to open it again, which gives it the next epoch. */
+    /** Reading a producer's sequence numbers requires opening its stream, which increments its epoch. */
     private void addProducers(ManagedChannel channel) throws InterruptedException, StatusException, TimeoutException {
         for (StoredData.NumberedProducer producer : StoredData.PRODUCERS) {
             try (ProducerStream stream = new ProducerStream(channel, producer.topic(), producer.id())) {

@@ -12,15 +12,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** A data directory in one small file. */
+/** Packs and unpacks a data directory as a zip file. */
 final class DataArchive {
 
-    /** What a server writes there for itself whenever it is another version. */
+    /** This directory is not archived, because each server version unpacks its own runtime there. */
     private static final String UNPACKED_SERVER = "runtime";
 
     private DataArchive() {}
 
-    /** @param directory that nobody writes to */
+    /** Packs a directory, which must not be in use. */
     static void pack(Path directory, Path archive) throws IOException {
         List<Path> files;
         try (Stream<Path> paths = Files.walk(directory)) {

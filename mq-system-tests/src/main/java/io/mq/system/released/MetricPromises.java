@@ -9,24 +9,24 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The names, types and labels in what Prometheus is told. */
+/** Records the names, types and labels of the Prometheus metrics. */
 final class MetricPromises {
 
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
 
-    /** A sample with labels; a value has no quotation marks in it here. */
+    /** Matches a sample with labels. Label values in these tests contain no quotation marks. */
     private static final Pattern LABELLED = Pattern.compile("(\\w+)\\{(.*)} .*");
 
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
-    /** The samples of a histogram have names of their own, and each bucket its bound. */
+    /** A histogram's samples have name suffixes, and each bucket has a label for its upper bound. */
     private static final Pattern PART = Pattern.compile("_(bucket|sum|count)$");
 
     private static final String BOUND = "le";
 
     private MetricPromises() {}
 
-    /** @param texts in Prometheus' format, of as many servers as it takes to have all metrics */
+    /** Merges the metrics of one or more scrapes in the Prometheus text format. */
     static Promises of(String... texts) {
         Map<String, Set<String>> metrics = new TreeMap<>();
         Arrays.stream(texts).flatMap(String::lines).forEach(line -> read(line, metrics));

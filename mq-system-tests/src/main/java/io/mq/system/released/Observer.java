@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Looks at a version of mq as its users do, on data that the released one has stored. What it finds goes by the names of the
- * files in which it is recorded.
+ * Runs a server on the data of a released version, and observes it through its public interfaces. The results are keyed
+ * by the names of the files in which they are recorded.
  */
 public final class Observer {
 
@@ -38,7 +38,9 @@ public final class Observer {
     private Consumer<ServerProcess> afterwards = server -> {};
 
     /**
-     * @param recorded the directory with the archives, and with the requests and commands to try
+     * Creates an observer for one release.
+     *
+     * @param recorded the directory with the data archives, and the requests and commands to run
      * @param work an empty directory for data
      */
     public Observer(Path recorded, Path work) {
@@ -46,7 +48,7 @@ public final class Observer {
         this.work = work;
     }
 
-    /** Has more done with each server when all has been looked at. */
+    /** Sets an action to run on each server after it has been observed. */
     public Observer then(Consumer<ServerProcess> more) {
         afterwards = more;
         return this;
@@ -57,7 +59,7 @@ public final class Observer {
         return found;
     }
 
-    /** Of a node without a cluster. */
+    /** Observes a single node. */
     public Map<String, Promises> singleNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
@@ -75,7 +77,7 @@ public final class Observer {
         }
     }
 
-    /** Of the same node when it has become the first one of a cluster. */
+    /** Observes the single node's data after it has become the first node of a cluster. */
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
@@ -84,7 +86,7 @@ public final class Observer {
         }
     }
 
-    /** Of a node that has always had a cluster. */
+    /** Observes a node whose data was written in a cluster. */
     public Map<String, Promises> clusterNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
@@ -101,7 +103,7 @@ public final class Observer {
         }
     }
 
-    /** Of what the reference says. */
+    /** Reads the settings and error reasons from the reference pages. */
     public static Map<String, Promises> pages(Path docs) throws IOException {
         return Map.of("settings.txt", PagePromises.settings(docs), "errors.txt", PagePromises.errors(docs));
     }
@@ -110,7 +112,7 @@ public final class Observer {
         return Promises.read(recorded.resolve(file)).headings();
     }
 
-    /** A server with the settings that the release's data needs, such as its master key. */
+    /** Returns options with the settings that the release's data needs, such as its master key. */
     ServerOptions serverIn(String directory) {
         ServerOptions options = ServerOptions.in(work.resolve(directory));
         Path settings = recorded.resolve("server.properties").toAbsolutePath();
@@ -120,11 +122,11 @@ public final class Observer {
     private ServerOptions options(String archive, String directory) throws IOException {
         ServerOptions options = serverIn(directory);
         DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
-        // However long ago its producers have written.
+        // The recorded producers must not expire, however old the recording is.
         return options.with("mq.producers.expiration", "3650d");
     }
 
-    /** In a cluster, sign-in needs certificates, and those would expire. Users are stored all the same. */
+    /** Disables authentication, because a cluster would need certificates, which expire. Users are still stored. */
     static ServerOptions withoutSignIn(ServerOptions options) {
         return options.with("mq.access.sign-in", "off");
     }
@@ -147,18 +149,26 @@ public final class Observer {
                         cluster);
     }
 
-    /** A node of a cluster greets without waiting for its election. */
+    /** Waits for the readiness check, because a cluster node prints its ready message before a leader is elected. */
     private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
-        var unused = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
+        HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
+        if (health.statusCode() != 200) {
+            throw new IOException("the node is not ready after %d s; /health/ready returned %d %s%n%s"
+                    .formatted(WAIT_MAX.toSeconds(), health.statusCode(), health.body(), server.errors()));
+        }
     }
 
-    /** A node leaves the lag in time out of an answer for which it takes too long to sample it. */
+    /**
+     * Polls the metrics, because a node omits the time lag from a scrape if sampling it takes too long. A timeout needs
+     * no failure here: the comparison with the recording reports the missing metric.
+     */
     private static String metrics(ServerProcess server) throws IOException, InterruptedException {
-        return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"));
+        return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"))
+                .body();
     }
 
-    /** The first answer that is as awaited, or else the last one: the comparison with the record names what is missing. */
-    private static String poll(String url, Predicate<HttpResponse<String>> isAwaited)
+    /** Returns the first response that matches, or the last one after the timeout. */
+    private static HttpResponse<String> poll(String url, Predicate<HttpResponse<String>> isAwaited)
             throws IOException, InterruptedException {
         HttpClient http = HttpClient.newHttpClient();
         HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
@@ -166,7 +176,7 @@ public final class Observer {
         while (true) {
             HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
             if (isAwaited.test(answer) || System.nanoTime() - end > 0) {
-                return answer.body();
+                return answer;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -7,24 +7,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The tables of the reference, which tests of their own hold to what the code has. */
+/** Reads the tables of the reference pages. Other tests check that these tables match the code. */
 final class PagePromises {
 
     private static final Pattern CELLS = Pattern.compile("\\s*\\|\\s*");
 
     private PagePromises() {}
 
-    /** Configuration keys and their defaults. */
+    /** Reads the configuration keys and their defaults. */
     static Promises settings(Path docs) throws IOException {
         return table(docs.resolve("reference/configuration.md"), "mq.", "", "", "default");
     }
 
-    /** The reasons of errors, with their statuses in gRPC and HTTP. */
+    /** Reads the error reasons with their gRPC and HTTP statuses. */
     static Promises errors(Path docs) throws IOException {
         return table(docs.resolve("reference/errors.md"), "", "", "gRPC", "HTTP");
     }
 
-    /** @param columns what each column is called; empty for those that are no promise, and for the first one, which names the row */
+    /**
+     * Reads the rows whose first cell begins with the prefix.
+     *
+     * @param columns a label for each column; empty for ignored columns and for the first, which names the row
+     */
     private static Promises table(Path page, String prefix, String... columns) throws IOException {
         Promises promises = new Promises();
         for (String row : Files.readAllLines(page)) {

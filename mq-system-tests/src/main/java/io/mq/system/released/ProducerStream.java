@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The stream of a producer with a number, to ask what the server knows of it. */
+/** A publish stream that queries the server's state of an idempotent producer. */
 final class ProducerStream implements Closeable {
 
     private static final int TIMEOUT_SECONDS = 30;
@@ -30,7 +30,7 @@ final class ProducerStream implements Closeable {
     private final long producerId;
     private final PublishStreamReady ready;
 
-    /** Puts an end to any other stream of this producer. */
+    /** Opens the stream, which fences any other stream of this producer. */
     ProducerStream(ManagedChannel channel, String topic, long producerId)
             throws InterruptedException, StatusException, TimeoutException {
         this.producerId = producerId;
@@ -45,7 +45,7 @@ final class ProducerStream implements Closeable {
         return ready;
     }
 
-    /** Sends a message again that was the last one in its partition, and a batch by itself. */
+    /** Resends the last sequence number of a partition. The original batch must have had one message. */
     FrameResult repeatLast(PartitionSequence next) throws InterruptedException, StatusException, TimeoutException {
         RecordBatch batch = RecordBatch.of(List.of(new Record(Optional.empty(), ByteBuffer.allocate(0), List.of())));
         batch.stampProducer(producerId, ready.getProducerEpoch(), next.getNextSequence() - 1);
@@ -62,6 +62,6 @@ final class ProducerStream implements Closeable {
 
     @Override
     public void close() {
-        call.cancel("all is known", null);
+        call.cancel("the producer state has been read", null);
     }
 }

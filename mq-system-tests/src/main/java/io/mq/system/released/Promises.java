@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What programs rely on, as lines under headings. In a file, a heading begins its line and what belongs to it is indented.
+ * Behavior that clients rely on, as lines grouped under headings. In a file, the lines are indented and the headings
+ * are not.
  */
 public final class Promises {
 
@@ -53,24 +54,24 @@ public final class Promises {
         return lines.keySet();
     }
 
-    /** A sentence for each line that is here and not there; what is there besides is no concern. */
+    /** Describes each line that is missing from {@code others}. Additional lines in {@code others} are allowed. */
     public List<String> brokenBy(Promises others) {
         List<String> broken = new ArrayList<>();
         lines.forEach((heading, promised) -> {
             List<String> found = others.lines.get(heading);
             if (found == null) {
-                broken.add("'%s' is gone".formatted(heading));
+                broken.add("'%s' is missing".formatted(heading));
             } else {
                 promised.stream()
                         .filter(line -> !found.contains(line))
                         .forEach(line -> broken.add(
-                                "%s: '%s' is gone; there is %s".formatted(heading, line, alike(line, found))));
+                                "%s: '%s' is missing; found %s".formatted(heading, line, alike(line, found))));
             }
         });
         return broken;
     }
 
-    /** Those that begin with the same word, or all. */
+    /** Returns the lines that begin with the same word, or all lines if none does. */
     private static List<String> alike(String line, List<String> found) {
         String word = line.split(" ")[0] + " ";
         List<String> alike =

@@ -15,13 +15,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stores and reads what came with 0.3.0: queues with messages in each state, scheduled messages, users and rules. */
+/**
+ * Writes and reads the data that 0.3.0 introduced: queues with messages in each state, scheduled messages, users and
+ * rules.
+ */
 final class QueuesAndUsers {
 
     private static final String USER = "user-";
     private static final String PASSWORD = "the recorded password";
 
-    /** What the worker does with the first messages of a queue. The messages behind them stay ready. */
+    /** The worker's actions for the first messages of a queue. The remaining messages stay ready. */
     private static final List<Action> ACTIONS =
             List.of(Action.ACK, Action.REJECT, Action.PARK, Action.REJECT, Action.ACK);
 
@@ -32,7 +35,7 @@ final class QueuesAndUsers {
 
     private QueuesAndUsers() {}
 
-    /** @param life of the server, counted from 0; each has a queue and a user of its own */
+    /** Creates a queue and a user for one run of the server. Runs are numbered from 0. */
     static void write(String grpcAddress, String url, int life) throws IOException, InterruptedException {
         String topic = "jobs-" + life;
         String group = "workers-" + life;
@@ -74,7 +77,7 @@ final class QueuesAndUsers {
         try {
             MessageQueueServiceBlockingStub calls = MessageQueueServiceGrpc.newBlockingStub(channel);
             for (int i = 0; i < ACTIONS.size() + READY; i++) {
-                var published = calls.publish(PublishRequest.newBuilder()
+                calls.publish(PublishRequest.newBuilder()
                         .setTopic(topic)
                         .setKey(ByteString.copyFromUtf8("key " + i))
                         .putHeaders("kind", "job")
@@ -90,7 +93,7 @@ final class QueuesAndUsers {
                                 .build())
                         .getMessages(0)
                         .getToken();
-                var settled = calls.settle(SettleRequest.newBuilder()
+                calls.settle(SettleRequest.newBuilder()
                         .setTopic(topic)
                         .setConsumerGroup(group)
                         .addSettlements(Settlement.newBuilder()
@@ -104,7 +107,7 @@ final class QueuesAndUsers {
         }
     }
 
-    /** Adds what both lives of a server have stored. */
+    /** Adds the data that was stored before and after the server's restart. */
     static void read(String url, Promises found) throws IOException, InterruptedException {
         List<String> requests = new ArrayList<>(List.of(
                 "GET /api/v1/access/users",

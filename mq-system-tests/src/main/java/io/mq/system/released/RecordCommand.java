@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Has the server of {@code mq.system.server-jar} store something of every kind, and records that and what else it promises.
- * {@code released/record} runs it.
+ * Records a release: stores every kind of data on the server in {@code mq.system.server-jar}, and saves that data and
+ * the server's observable behavior. The script {@code released/record} runs this class.
  */
 public final class RecordCommand {
 
@@ -23,7 +23,9 @@ public final class RecordCommand {
 
     private RecordCommand() {}
 
-    /** @param args the directory for what is recorded, and that of the released version's sources, where data may be left */
+    /**
+     * Takes two arguments: the output directory, and a checkout of the release, in which temporary data may be left.
+     */
     public static void main(String[] args) throws Exception {
         Path recorded = Path.of(args[0]);
         Path released = Path.of(args[1]);
@@ -44,7 +46,7 @@ public final class RecordCommand {
         }
     }
 
-    /** Small files, no checkpoint but the last one of a server that is stopped, and retention that is quick. */
+    /** Uses small files and frequent retention, and takes a checkpoint only at a graceful stop. */
     private static ServerOptions small(ServerOptions options) {
         return options.with("mq.journal.file-bytes", "3MiB")
                 .with("mq.storage.segment-bytes", "64KiB")
@@ -62,20 +64,22 @@ public final class RecordCommand {
                 QueuesAndUsers.write(server.grpcAddress(), server.httpUrl(), life);
                 if (life == 0) {
                     server.terminate();
-                    var status = server.awaitExit(LIMIT);
+                    server.awaitExit(LIMIT);
                 }
             }
         }
         DataArchive.pack(options.dataDirectory(), recorded.resolve(Observer.SINGLE_NODE + ".zip"));
     }
 
-    /** The first node of three has another life, and is the last one that is not removed, so that it opens alone. */
+    /**
+     * Restarts the first of three nodes between two writes, and then removes the others, so that its data opens alone.
+     */
     private static void storeInCluster(ServerOptions options, Path recorded) throws Exception {
         try (Cluster cluster = Cluster.launch(small(options), new LoopbackNetwork(), 3, Set.of())) {
             cluster.awaitReady(LIMIT);
             Node kept = cluster.nodes().get(0);
             store(kept, 0);
-            var status = kept.stop(LIMIT);
+            kept.stop(LIMIT);
             cluster.start(kept);
             cluster.awaitReady(LIMIT);
             store(kept, 1);

@@ -18,22 +18,22 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * What a server answers to certain requests: the status, the media type, headers of its own, and each member of the JSON with
- * its type.
+ * Records the shape of REST responses: the status, the media type, selected headers, and each JSON member with its
+ * type.
  */
 final class RestPromises {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    /** Words of the contract, such as {@code FSYNCED}, tell more than that they are strings. */
+    /** Enum-like values such as {@code FSYNCED} are part of the contract, so they are recorded too. */
     private static final Pattern CONSTANT = Pattern.compile("[A-Z][A-Z_]+");
 
     private RestPromises() {}
 
     /**
-     * Sends requests in their order.
+     * Sends the requests in order.
      *
-     * @param requests each a method, a path, and where it has a body the body's media type and the body
+     * @param requests lines with a method and a path, optionally followed by a media type and a body
      */
     static Promises of(String url, Iterable<String> requests) throws IOException, InterruptedException {
         HttpClient http = HttpClient.newHttpClient();

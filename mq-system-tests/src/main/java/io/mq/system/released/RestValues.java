@@ -26,7 +26,11 @@ final class RestValues {
 
     private RestValues() {}
 
-    /** @param credentials {@code user:password}, or empty */
+    /**
+     * Sends a GET request and adds the values of its response.
+     *
+     * @param credentials {@code user:password}, or empty
+     */
     static void add(String url, String request, String credentials, Promises found)
             throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
@@ -34,7 +38,7 @@ final class RestValues {
         found.add(credentials.isEmpty() ? request : request + " as " + credentials, lines);
     }
 
-    /** Messages of a topic, whether or not they have become due since they were recorded. */
+    /** Counts a topic's messages, whether they are still scheduled or have become due since the recording. */
     static long scheduledOrDue(String url, String topic) throws IOException, InterruptedException {
         JsonObject described = get(url + "/api/v1/topics/" + topic, "").getAsJsonObject();
         return Stream.of("scheduled", "messages")

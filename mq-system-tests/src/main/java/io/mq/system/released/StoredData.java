@@ -25,25 +25,25 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Has a server store something of every kind, as its users do. */
+/** Stores every kind of data on a server, through the client APIs. */
 final class StoredData implements Closeable {
 
-    /** One who numbers what it sends to a topic. */
+    /** The topic and id of an idempotent producer. */
     record NumberedProducer(String topic, long id) {}
 
     private static final String ORDERS = "orders";
 
-    /** Its log loses its beginning in each life of the server. */
+    /** Retention deletes the oldest segments of this topic in each run of the server. */
     private static final String TRIMMED = "trimmed";
 
-    /** The first one goes on in each life of the server, the other one writes in its last. */
+    /** The first producer writes before and after the restart, and the second only after it. */
     static final List<NumberedProducer> PRODUCERS =
             List.of(new NumberedProducer(ORDERS, 1001), new NumberedProducer(ORDERS, 1002));
 
     private static final int PARTITIONS = 3;
     private static final int MESSAGES = 20;
 
-    /** So much at once goes into a segment, and the journal refers to it. */
+    /** A batch of this size is written directly to a segment, and the journal stores only a reference. */
     private static final int LARGE_BYTES = 600 << 10;
 
     private static final int TRIMMED_BYTES = 10 << 10;
@@ -62,7 +62,7 @@ final class StoredData implements Closeable {
     private final MqClient client;
     private final Admin admin;
 
-    /** @param grpcAddress of a server with small segments and frequent retention */
+    /** Connects to a server, which must have small segments and frequent retention. */
     StoredData(String grpcAddress) {
         this.channel = NettyChannelBuilder.forTarget(grpcAddress).usePlaintext().build();
         this.calls = MessageQueueServiceGrpc.newBlockingStub(channel);
@@ -70,7 +70,7 @@ final class StoredData implements Closeable {
         this.admin = client.admin();
     }
 
-    /** @param life of the server, counted from 0; each adds to what the one before has left */
+    /** Adds the data for one run of the server. Runs are numbered from 0. */
     void write(int life) throws InterruptedException {
         admin.createTopic(ORDERS, PARTITIONS, ALL_SET).join();
         for (NumberedProducer producer : PRODUCERS.subList(0, life + 1)) {
@@ -121,11 +121,9 @@ final class StoredData implements Closeable {
     private void publishSingly(int life) {
         PublishRequest.Builder request =
                 PublishRequest.newBuilder().setTopic(ORDERS).setPayload(ByteString.copyFromUtf8("single " + life));
-        var plain = calls.publish(request.build());
-        var emptyKey =
-                calls.publish(request.setKey(ByteString.EMPTY).clearPayload().build());
-        var deadLetter =
-                calls.publish(request.setDlq(true).putHeaders("reason", "tried").build());
+        calls.publish(request.build());
+        calls.publish(request.setKey(ByteString.EMPTY).clearPayload().build());
+        calls.publish(request.setDlq(true).putHeaders("reason", "tried").build());
     }
 
     private void useGroups(int life) {
@@ -140,7 +138,7 @@ final class StoredData implements Closeable {
     }
 
     private void commit(String group, int partition, long offset) {
-        var committed = calls.commitOffset(CommitOffsetRequest.newBuilder()
+        calls.commitOffset(CommitOffsetRequest.newBuilder()
                 .setTopic(ORDERS)
                 .setConsumerGroup(group)
                 .setPartition(partition)
@@ -151,7 +149,7 @@ final class StoredData implements Closeable {
 
     private void deleteTopic(String name) {
         admin.createTopic(name, 2).join();
-        var published = calls.publish(PublishRequest.newBuilder().setTopic(name).build());
+        calls.publish(PublishRequest.newBuilder().setTopic(name).build());
         admin.commit(new TopicPartition(name, 0), "billing", 0).join();
         admin.deleteTopic(name).join();
     }
@@ -159,11 +157,11 @@ final class StoredData implements Closeable {
     private void alterTopic(String name) {
         admin.createTopic(name, 1).join();
         admin.alterTopic(name, OptionalInt.of(4), ALL_SET).join();
-        var published = calls.publish(
+        calls.publish(
                 PublishRequest.newBuilder().setTopic(name).setPartition(3).build());
     }
 
-    /** Publishes more than is kept, and waits until the beginning is gone and nothing more goes. */
+    /** Publishes more than the retention size, and waits until the start offset has advanced and is stable. */
     private void trim() throws InterruptedException {
         long before = admin.createTopic(TRIMMED, 1, KEEPS_LITTLE)
                 .join()
@@ -185,7 +183,7 @@ final class StoredData implements Closeable {
         }
     }
 
-    /** Takes little room in an archive. */
+    /** Returns text that compresses well, to keep the archive small. */
     private static String text(int bytes) {
         return "0123456789".repeat(bytes / 10);
     }

@@ -1,2 +1,2 @@
-/** What a released version has promised: how it is recorded, and how it is looked for in another one. */
+/** Records the data and observable behavior of a release, and checks that another version is compatible with them. */
 package io.mq.system.released;

@@ -6,7 +6,7 @@ import jakarta.security.enterprise.identitystore.CredentialValidationResult;
 import jakarta.security.enterprise.identitystore.IdentityStore;
 import java.util.Set;
 
-/** An identity store as a company puts it into a library of the EAR. */
+/** A custom identity store, as a company would add it to the EAR in a library. */
 @ApplicationScoped
 public class CompanyUsers implements IdentityStore {
 

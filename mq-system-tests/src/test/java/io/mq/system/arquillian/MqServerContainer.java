@@ -18,7 +18,9 @@ import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.descriptor.api.Descriptor;
 
-/** Runs an archive in the real server, {@code mq-server.jar} as a process of its own: one server for each deployment. */
+/**
+ * Runs an archive in the real server, {@code mq-server.jar} as a process of its own: one server for each deployment.
+ */
 public final class MqServerContainer implements DeployableContainer<MqServerContainer.Configuration> {
 
     private static final String TEST_RUNNER = "ArquillianServletRunnerEE9";
@@ -37,7 +39,7 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
         public void validate() {}
     }
 
-    /** The server that the running test's archive is deployed in. */
+    /** Returns the server in which the current test's archive is deployed. */
     public static ServerProcess server() {
         return current;
     }
@@ -97,11 +99,13 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     }
 
     @Override
+    @SuppressWarnings("deprecation") // DeployableContainer still declares this method.
     public void deploy(Descriptor descriptor) {
         throw new UnsupportedOperationException("descriptors are not deployed on their own");
     }
 
     @Override
+    @SuppressWarnings("deprecation") // DeployableContainer still declares this method.
     public void undeploy(Descriptor descriptor) {
         throw new UnsupportedOperationException("descriptors are not deployed on their own");
     }

@@ -3,7 +3,7 @@ package io.mq.system.arquillian;
 import org.jboss.arquillian.container.spi.client.container.DeployableContainer;
 import org.jboss.arquillian.core.spi.LoadableExtension;
 
-/** Makes the real server known to Arquillian. */
+/** Registers the real server as an Arquillian container. */
 public final class MqServerExtension implements LoadableExtension {
 
     @Override

@@ -173,7 +173,7 @@ class SmokeIT {
 
     @Test
     void userOfAnIdentityStoreHasItsGroupsAsRoles() throws Exception {
-        // First over gRPC, whose threads have none of the container's context.
+        // gRPC is tested first, because its threads have no container context.
         Metadata carol = new Metadata();
         carol.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic("carol:right"));
         assertThat(AdminServiceGrpc.newBlockingStub(channel)

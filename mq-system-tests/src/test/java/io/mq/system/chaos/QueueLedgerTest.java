@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Histories of one key: the ledger finds each kind of fault, and takes nothing for one that a sound server may do. */
+/** Tests with histories of one key that the ledger reports each kind of violation and accepts all correct behavior. */
 class QueueLedgerTest {
 
     private static final long SEED = 1;
@@ -70,7 +70,7 @@ class QueueLedgerTest {
                 .build());
     }
 
-    /** Audits twice, since nothing may be counted again. */
+    /** Audits twice, to check that no finding is counted twice. */
     private List<String> found() {
         ledger.audit(true, findings);
         ledger.audit(true, findings);

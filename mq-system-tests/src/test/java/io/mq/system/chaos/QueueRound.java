@@ -7,7 +7,7 @@ import io.mq.system.process.Login;
 import java.time.Duration;
 import java.util.List;
 
-/** One round of {@code mq chaos --consumers queue} around a kill that a test makes anyway. */
+/** Runs one round of {@code mq chaos --consumers queue} around a kill that the calling test performs. */
 public final class QueueRound implements AutoCloseable {
 
     private static final long SEED = Long.getLong("mq.system.seed", 1);
@@ -17,12 +17,12 @@ public final class QueueRound implements AutoCloseable {
     private final RoamingClients clients = new RoamingClients(Login.NONE);
     private final List<String> addresses;
 
-    /** @param addresses where all lives of the servers listen */
+    /** Creates a round. The servers must keep their addresses across restarts. */
     public QueueRound(List<String> addresses) {
         this.addresses = addresses;
     }
 
-    /** Returns when the workers are at work. */
+    /** Starts the clients, and waits until the workers have acked some messages. */
     public void begin() {
         try (Connection connection = new Connection(addresses.get(0), Login.NONE)) {
             workload.create(connection);
@@ -31,7 +31,7 @@ public final class QueueRound implements AutoCloseable {
         workload.awaitWork(findings);
     }
 
-    /** Has the work finished, and looks for all that was promised. */
+    /** Drains the queue, and asserts that the checks find no violation. */
     public void assertNothingIsFound() {
         try (Connection connection = new Connection(addresses.get(0), Login.NONE)) {
             workload.end(connection, findings, System.out);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Saving and restoring a topic. */
+/** Tests saving and restoring a topic. */
 abstract class BackupTests extends WithNode {
 
     BackupTests(String url) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line on one real node, which encrypts, and serves with TLS and sign-in as well as without. */
+/** Tests the CLI against one real node, which encrypts its data and on which TLS and authentication are optional. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CommandLineIT {
 
@@ -47,7 +47,7 @@ class CommandLineIT {
         node.close();
     }
 
-    /** JUnit runs it before the nested classes, so the node is as new as the reference says. */
+    /** JUnit runs this test before the nested classes, so the node is still empty, as the reference assumes. */
     @Test
     void examplesOfTheManualDoWhatItSays(@TempDir Path home) throws Exception {
         Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs the lines of a page that begin with {@code $}. Each has to succeed, and to print what stands below it, if
- * anything does. Times, rates, ids and {@code …} stand for any; later commands get the ids that were really printed.
+ * Runs the lines of a docs page that begin with {@code $}. Each must succeed and print the output shown below it, if
+ * any. Times, rates, ids and {@code …} are wildcards. Later commands use the ids that were actually printed.
  */
 final class Examples {
 
@@ -37,7 +37,7 @@ final class Examples {
         this.url = url;
     }
 
-    /** @return how many there were */
+    /** Runs the examples of a page, and returns their number. */
     int run(Path page) throws IOException {
         List<MatchResult> examples = EXAMPLE.matcher(Files.readString(page).replace("http://127.0.0.1:8080", url))
                 .results()
@@ -45,7 +45,7 @@ final class Examples {
         for (MatchResult example : examples) {
             String line = ID.matcher(example.group(1)).replaceAll(id -> ids.get(id.group()));
             if (line.matches("mq \\S+ list.*")) {
-                // The figures of lists are samples.
+                // Lists show sampled statistics, which may lag.
                 WithNode.patiently().untilAsserted(() -> check(line, example.group(2)));
             } else {
                 check(line, example.group(2));
@@ -67,7 +67,7 @@ final class Examples {
         if (shown.isEmpty()) {
             return;
         }
-        // The reader's node is at the usual address, which is not announced.
+        // The docs assume the default address, for which the CLI prints no MQ_SERVER notice.
         String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
         assertThat(general(printed))
                 .as(line)

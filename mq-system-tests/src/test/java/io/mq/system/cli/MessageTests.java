@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Publishing, consuming and {@code --exec}. */
+/** Tests publishing, consuming and {@code --exec}. */
 abstract class MessageTests extends WithNode {
 
     private static final String HOSTILE =

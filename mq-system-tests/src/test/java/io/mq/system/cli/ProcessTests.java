@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What only a process shows: pipes that break, signals, a terminal, a shell that completes. */
+/** Tests that need a real CLI process: broken pipes, signals, a terminal and shell completion. */
 abstract class ProcessTests extends WithNode {
 
     private static final Path JAR =
@@ -56,7 +56,7 @@ abstract class ProcessTests extends WithNode {
         return process;
     }
 
-    /** @return what it has said in error */
+    /** Asserts the exit status of a process, and returns its standard error output. */
     private String ends(Process process, int status) throws IOException {
         patiently().until(() -> !process.isAlive());
         return new TestShell.Result(process.exitValue(), new byte[0], Files.readString(file("errors"))).failed(status);

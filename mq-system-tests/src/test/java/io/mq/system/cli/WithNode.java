@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What each test has: the node of {@link CommandLineIT}, a home, and a name for topic and group. */
+/** Gives each test the node of {@link CommandLineIT}, a home directory, and a unique name for its topic and group. */
 abstract class WithNode {
 
     final String url;
@@ -30,7 +30,7 @@ abstract class WithNode {
                 + Integer.toHexString(test.getDisplayName().hashCode());
     }
 
-    /** @param line with {@code NAME} for this test's name */
+    /** Runs a command line, in which {@code NAME} is replaced by this test's name. */
     TestShell.Result run(String line) {
         return run(line, "");
     }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A program beside the browser: it sets the scene, and looks at what the console has done. */
+/** A REST client that prepares test data and verifies the console's changes. */
 final class Api {
 
     private static final Gson JSON = new Gson();
@@ -30,7 +30,7 @@ final class Api {
         this.http = login.http();
     }
 
-    /** @param headers names and values in turn */
+    /** Sends a request; {@code headers} are alternating names and values. */
     HttpResponse<String> send(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = login.request(URI.create(url + path))
                 .version(HttpClient.Version.HTTP_1_1)
@@ -75,7 +75,7 @@ final class Api {
         return first(call("POST", "topics/%s/groups/%s/receive".formatted(topic, group), request), "messages");
     }
 
-    /** Makes a dead letter of the next message. */
+    /** Dead-letters the next message. */
     void reject(String topic, String group, String reason) {
         String queue = "topics/%s/groups/%s/".formatted(topic, group);
         JsonObject message = receive(topic, group);

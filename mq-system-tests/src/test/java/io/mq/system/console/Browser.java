@@ -20,7 +20,7 @@ import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
-/** Somebody at the console who has no mouse: they know controls by their names, and reach them with the Tab key. */
+/** Operates the console by keyboard only. It finds controls by name and reaches them with the Tab key. */
 final class Browser implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -42,7 +42,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Selenium fails where a page is loaded anew while it looks. */
+    /** Retries an assertion. It also ignores the exceptions that Selenium throws while a page reloads. */
     static void eventually(ThrowingRunnable assertion) {
         await().atMost(PATIENCE)
                 .pollInSameThread()
@@ -58,7 +58,7 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** @param address what follows {@code #/} */
+    /** Opens a console page; {@code address} is the part of the URL after {@code #/}. */
     Browser open(String address) {
         return visit(url + "/#/" + address);
     }
@@ -99,7 +99,7 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Goes towards a control, and tells whether it had the focus already. */
+    /** Tabs towards a control, and returns whether it already had the focus. */
     private boolean approach(String control) {
         if (!(run("return probe.tabsTo(arguments[0])", control) instanceof Long tabs)) {
             return false;
@@ -117,7 +117,7 @@ final class Browser implements AutoCloseable {
         return focus(control).keys(Keys.ENTER);
     }
 
-    /** Sends a dialog's form until it is taken: a cluster refuses while it elects a leader. */
+    /** Submits a dialog until it succeeds, because a cluster refuses requests during an election. */
     Browser confirm(String control) {
         eventually(() -> {
             if (approach(control)) {
@@ -129,13 +129,13 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Types over what the field has. */
+    /** Replaces the content of a field. */
     Browser fill(String field, String text) {
         focus(field).chord(Keys.CONTROL, "a");
         return keys(text);
     }
 
-    /** Waits until the page says all of this. */
+    /** Waits until the page contains all of the texts. */
     Browser sees(String... texts) {
         eventually(() -> assertThat(text()).contains(texts));
         return this;
@@ -146,7 +146,7 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** With one blank for all white space, so that a table's row reads like a line. */
+    /** Returns the page's text with whitespace collapsed, so that a table row reads as one line. */
     String text() {
         return ((String) run("return document.body.innerText")).replaceAll("\\s+", " ");
     }
@@ -163,7 +163,7 @@ final class Browser implements AutoCloseable {
         return ((List<?>) run(script)).stream().map(String::valueOf).toList();
     }
 
-    /** Holds the page against axe-core and the screen's width, and leaves its picture in {@code target/console}. */
+    /** Checks the page with axe-core and for horizontal overflow, and saves a screenshot in {@code target/console}. */
     Browser check(String name) throws IOException {
         if (run("return typeof axe").equals("undefined")) {
             driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("/axe.min.js")));
@@ -184,7 +184,10 @@ final class Browser implements AutoCloseable {
         return use(before);
     }
 
-    /** Exceptions and breaches of the security policy since the last call. What the node refuses is the page's job. */
+    /**
+     * Returns the script errors and content security policy violations since the last call. Failed API requests are
+     * ignored, because the page handles them.
+     */
     List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().getName().equals("SEVERE"))

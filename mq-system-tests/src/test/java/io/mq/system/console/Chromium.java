@@ -11,10 +11,10 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
-/** Starts the machine's own Chromium, with an empty profile and no way to any other machine. */
+/** Starts the installed Chromium with an empty profile and no access to other hosts. */
 final class Chromium {
 
-    /** Selenium warns of each Chromium whose DevTools it has no classes for; none of those are used here. */
+    /** Selenium warns if it has no DevTools classes for this Chromium version, but the tests do not use them. */
     private static final Logger SELENIUM = Logger.getLogger("org.openqa.selenium");
 
     private Chromium() {}
@@ -37,9 +37,9 @@ final class Chromium {
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }
-        // An offer to save the password would take the keyboard.
+        // The prompt to save a password would take the keyboard focus.
         options.setExperimentalOption("prefs", Map.of("credentials_enable_service", false));
-        // A secured node has an authority of its own.
+        // A secured node's certificate is signed by its own CA.
         options.setAcceptInsecureCerts(true);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(onPath("chromedriver"))

@@ -7,12 +7,12 @@ import static org.openqa.selenium.Keys.ESCAPE;
 import io.mq.system.process.Login;
 import java.io.IOException;
 
-/** The part of the walk through the console that needs a cluster, for a test that has one. */
+/** The console tests that need a cluster. A test that already runs a cluster calls them. */
 public final class ClusterWalk {
 
     private ClusterWalk() {}
 
-    /** @param url of the node with this id, which is one of three and asks nobody to sign in */
+    /** Drains and resumes a node in its own console. The cluster must have three nodes and allow anonymous access. */
     public static void drainAndResume(String url, String nodeId) throws IOException {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {
@@ -24,7 +24,7 @@ public final class ClusterWalk {
             browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkInEachLook("cluster-of-three");
             assertThat(api.get("cluster").toString()).containsOnlyOnce("\"draining\":true");
 
-            // A drained node does not lead, so it passes this on, with all that the browser has said of its origin.
+            // A drained node is not the leader, so it forwards this request, including the browser's origin headers.
             browser.press("Topics")
                     .press("Create topic")
                     .fill("Name", "passed-on")
@@ -44,7 +44,7 @@ public final class ClusterWalk {
         browser.confirm("Move").sees(successor + " Ready Leads 1 shard");
     }
 
-    /** The test goes on with all three nodes, so none is removed. */
+    /** Cancels both dialogs, because the calling test still needs all three nodes. */
     private static void lookAtAddAndRemove(Browser browser, String nodeId) throws IOException {
         browser.use(Look.NARROW_DARK).press("Add node").sees("--cluster-seeds").check("add-node");
         browser.keys(ESCAPE).press("Remove " + nodeId).sees("goes on with 2 nodes, and stops when it loses one more");

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /**
- * Prints how fast the first screen is, and what it costs a node as it is shipped. It is a measurement, which runs only
- * where it is named: see docs/how-to/use-the-console.md.
+ * Measures the load time of the console's first page, and its cost on a node with the production JVM options. It runs
+ * only when selected by name; see docs/how-to/use-the-console.md.
  */
 class ConsoleFigures {
 
@@ -29,7 +29,7 @@ class ConsoleFigures {
     private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("mq.figures.seconds", 30));
     private static final int LOADS = 7;
 
-    /** Requests at a time, which share their waits for the disk. */
+    /** The number of concurrent requests, which share their fsyncs. */
     private static final int FILLERS = 16;
 
     @Test
@@ -54,7 +54,7 @@ class ConsoleFigures {
         }
     }
 
-    /** Each group is one message behind in a topic. */
+    /** Creates the topics and groups. Each group gets a lag in one topic. */
     private static void fill(Api api) {
         inParallel(TOPICS, i -> api.createTopic("topic-" + i));
         inParallel(GROUPS, i -> {

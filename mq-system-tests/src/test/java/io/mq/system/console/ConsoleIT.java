@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The console of a secured node, in a real browser and by the keyboard alone. {@link ClusterWalk} has the rest. */
+/** Tests the console of a secured node in a real browser, by keyboard only. {@link ClusterWalk} covers clusters. */
 class ConsoleIT {
 
     private static final String PASSWORD = "grüne Äpfel: 12";
@@ -229,7 +229,7 @@ class ConsoleIT {
     void tailThatIsCutShortLeadsToTheSearch() throws IOException {
         api.createTopic("haystack");
         api.publish("haystack", "old needle");
-        // Of all that ends a request, to have found 2 MiB is the quickest to bring about.
+        // Of the limits that end a request, the 2 MiB result size is the quickest to reach.
         Map<String, String> headers = Map.of("hay", "x".repeat(2_200_000));
         api.call(
                 "POST",

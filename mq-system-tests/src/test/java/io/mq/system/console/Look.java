@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.openqa.selenium.chrome.ChromeDriver;
 
-/** The screens that the console is tried on. */
+/** The screen widths and color schemes with which the console is tested. */
 enum Look {
     WIDE_LIGHT(1440, "light"),
     WIDE_DARK(1440, "dark"),

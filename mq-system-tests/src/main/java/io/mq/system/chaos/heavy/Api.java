@@ -35,15 +35,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A client of both APIs of one node, with a gRPC connection of its own. Thread-safe. */
+/** A gRPC and REST client for one node, with its own gRPC connection. Thread-safe. */
 final class Api implements Closeable {
 
-    /** Ends a call that hangs outside a round; within one, the end of the round does. */
+    /** Limits calls outside a round. Calls within a round are cancelled when the round ends. */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Gson JSON = new Gson();
 
-    /** Shared, because Java 17 cannot close one. It opens a connection for each concurrent request. */
+    /** The client is shared because Java 17 cannot close it. It opens a connection for each concurrent request. */
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -62,7 +62,7 @@ final class Api implements Closeable {
                 .build();
     }
 
-    /** Runs calls of either API, so that they fail alike: with a {@link FailedCall}. */
+    /** Runs gRPC or REST calls, and throws a {@link FailedCall} for a failure of either kind. */
     static <T> T attempt(Supplier<T> calls) {
         try {
             return calls.get();
@@ -116,11 +116,11 @@ final class Api implements Closeable {
         call.request(1);
         Runnable result = outcome.completeOnTimeout(() -> {}, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        call.cancel("the client has enough", null);
+        call.cancel("the client has finished reading", null);
         result.run();
     }
 
-    /** @param path below {@code /api/v1/} */
+    /** Sends a request to a path below {@code /api/v1/}. */
     JsonObject rest(String method, String path, Map<String, ?> body) {
         return JSON.fromJson(send(json(method, path, body), true), JsonObject.class);
     }

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One run of an {@link Operation}: its connection, what it was promised, and what it leaves to delete. Thread-safe. */
+/** One run of an {@link Operation}, with its connection, its promises and its cleanup tasks. Thread-safe. */
 final class Application {
 
     private final String name;
@@ -27,7 +27,7 @@ final class Application {
     private final Queue<Promise> promises = new ConcurrentLinkedQueue<>();
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
-    /** @param name unique in the run; the names of its topics, groups and users begin with it */
+    /** Creates an application. Its name must be unique in the run, and prefixes its topics, groups and users. */
     Application(String name, Round round, Node node) {
         this.name = name;
         this.round = round;
@@ -47,7 +47,7 @@ final class Application {
         return node;
     }
 
-    /** Notes a step with the sizes that were drawn for it, for the report of a failure. */
+    /** Records a step and its randomly chosen sizes for the failure report. */
     void begins(String step) {
         steps.add(step);
     }
@@ -68,7 +68,10 @@ final class Application {
         return answeredCalls.sum();
     }
 
-    /** Runs tasks 0 to {@code tasks - 1} on so many threads, and waits for them. A refused thread leaves out its rest. */
+    /**
+     * Runs tasks 0 to {@code tasks - 1} in parallel and waits for them. A thread whose call is refused skips its
+     * remaining tasks.
+     */
     void inParallel(int threads, int tasks, Dice dice, BiConsumer<Integer, Dice> task) {
         List<CompletableFuture<Void>> running = new ArrayList<>();
         for (int thread = 0; thread < Math.min(threads, tasks); thread++) {
@@ -83,12 +86,12 @@ final class Application {
         running.forEach(CompletableFuture::join);
     }
 
-    /** Creates a topic that keeps everything, with the promise that it will. */
+    /** Creates a topic without retention, whose acknowledged messages are checked after the restart. */
     Topic createTopic(String suffix, int partitions) {
         return createTopic(suffix, partitions, TopicConfig.getDefaultInstance());
     }
 
-    /** A topic with a retention promises nothing by itself. */
+    /** Creates a topic. Its messages are checked automatically only if it has no retention. */
     Topic createTopic(String suffix, int partitions, TopicConfig config) {
         Topic topic = new Topic(this, name + suffix, partitions);
         deleteLater(api -> deleteTopic(api, topic.name()));
@@ -111,7 +114,7 @@ final class Application {
         }
     }
 
-    /** The name for a group, which is deleted with the rest. */
+    /** Returns a group name, and registers the group for cleanup. */
     String group(String suffix) {
         String group = name + suffix;
         deleteLater(api -> api.grpc()
@@ -121,7 +124,7 @@ final class Application {
         return group;
     }
 
-    /** Makes a call whose topic, group or user may be gone, and returns whether it was there. */
+    /** Makes a call, and returns false if its topic, group or user does not exist. */
     static boolean ifPresent(Runnable call) {
         try {
             return Api.attempt(() -> {

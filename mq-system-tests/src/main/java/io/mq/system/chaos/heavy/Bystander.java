@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A modest application with topics and connections of its own. It sends one small message at a time, and measures from
- * the first attempt to publish it until its delivery, so that refusals count as delay.
+ * A light application with its own topics and connections. It sends one small message at a time and measures the
+ * latency from the first publish attempt to delivery, so refusals count as delay.
  */
 abstract class Bystander {
 
@@ -40,10 +40,10 @@ abstract class Bystander {
     /** Publishes a message and returns its offset. */
     abstract long publish();
 
-    /** Waits for a delivery, and returns whether it had the message at this offset. */
+    /** Waits for a delivery, and returns whether it included the message at this offset. */
     abstract boolean receive(long offset);
 
-    /** Acknowledges what was delivered, where that is needed. */
+    /** Acknowledges the delivered messages, if the API requires it. */
     void acknowledge() {}
 
     /** Creates the topic and sends a first message, which is slow after a start and does not count. */
@@ -87,7 +87,7 @@ abstract class Bystander {
 
     private static final class Subscriber extends Bystander {
 
-        /** Null while there is none. */
+        /** Null unless a subscription is open. */
         private Iterator<Message> subscription;
 
         Subscriber(Round round, Node node) {

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Operations that create very many of something: partitions, topics, groups, streams, roles. */
+/** Operations that create large numbers of partitions, topics, groups, streams or roles. */
 final class CatalogOperations {
 
     private static final int THREADS = 16;
@@ -34,10 +34,10 @@ final class CatalogOperations {
     private static final int METADATA_CHARS_MAX = 4096;
     private static final int ROLE_CHARS_MAX = 200;
 
-    /** Of 18 characters each, within the 4,096 of a filter. */
+    /** A term has 18 characters, and a filter may have 4,096. */
     private static final int FILTER_TERMS_MAX = 220;
 
-    /** Below the 1,000 calls of a connection, since each takes a thread here. */
+    /** This is below the limit of 1,000 calls per connection, because each stream needs a client thread. */
     private static final int STREAMS_MAX = 500;
 
     private CatalogOperations() {}
@@ -113,7 +113,7 @@ final class CatalogOperations {
                 "group %s has %d of its %d commits".formatted(group, kept, metadataHashes.size()));
     }
 
-    /** Each call gives one more group a state in every partition: the product of two limits, at little cost. */
+    /** Creates state for every group in every partition. One call per group reaches the product of two limits. */
     static void wideGroups(Application app, Dice dice) {
         Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
         int groups = dice.upTo(GROUPS_MAX);
@@ -151,7 +151,7 @@ final class CatalogOperations {
         topic.owner().expect(api -> findLostCommit(api, topic.name(), group, lastPartition));
     }
 
-    /** Members of one group, lone subscribers and idempotent producers, which all come and go at once. */
+    /** Opens and closes many streams at once: group members, subscribers without a group, and idempotent producers. */
     static void manyStreams(Application app, Dice dice) {
         Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
         String group = app.group("");
@@ -195,9 +195,9 @@ final class CatalogOperations {
                                     user -> user.getName(), user -> new HashSet<>(user.getRolesList()).hashCode()));
             return Promise.breachIf(
                     !found.entrySet().containsAll(roleHashes.entrySet()),
-                    "a user of %s is missing or has other roles".formatted(app.name()));
+                    "a user of %s is missing or has different roles".formatted(app.name()));
         });
-        // A thread for each user, so that the refusal of one does not leave out others.
+        // Each user has its own thread, so that one refusal does not skip other users.
         app.inParallel(users, users, dice, (i, own) -> {
             String user = app.name() + "-" + i;
             Set<String> roles = IntStream.range(0, own.upTo(rolesMax))

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Seeded choices that favor the limits. For one thread; {@link #split()} makes one for another. */
+/** Seeded random choices that favor the limits. Not thread-safe; use {@link #split()} for another thread. */
 final class Dice {
 
     private final SplittableRandom random;
@@ -18,12 +18,15 @@ final class Dice {
         return new Dice(random.nextLong());
     }
 
-    /** Uniform; both bounds are inclusive. */
+    /** Returns a uniformly distributed value. Both bounds are inclusive. */
     int between(int min, int max) {
         return random.nextInt(min, max + 1);
     }
 
-    /** From 1 to the limit: a third of the draws are the limit itself, a third uniform, a third log-uniform. */
+    /**
+     * Returns a value from 1 to the limit. A third of the values are the limit, a third uniform, and a third
+     * log-uniform.
+     */
     int upTo(int limit) {
         return switch (random.nextInt(3)) {
             case 0 -> limit;
@@ -40,19 +43,19 @@ final class Dice {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Bytes that do not compress. */
+    /** Returns incompressible bytes. */
     ByteString bytes(int count) {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    /** Lowercase ASCII letters. */
+    /** Returns lowercase ASCII letters. */
     String letters(int count) {
         return characters(count, 'a');
     }
 
-    /** Text for limits that count characters: half of the draws take three bytes per character in UTF-8. */
+    /** Returns text for limits that count characters. Half of the results take three bytes per character in UTF-8. */
     String text(int chars) {
         return characters(chars, oneIn(2) ? 'a' : '\u4e00');
     }

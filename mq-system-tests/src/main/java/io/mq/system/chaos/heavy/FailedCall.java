@@ -16,11 +16,13 @@ final class FailedCall extends RuntimeException {
     enum Kind {
         /** Nothing was stored, and the same call may succeed later. */
         BUSY,
-        /** Refused by a limit that the answer names. */
+        /** The call exceeded a limit that the response names. */
         LIMIT,
-        /** No answer, or an unknown outcome. The bystander and the check of the processes judge that. */
+        /**
+         * There was no response, or the outcome is unknown. The bystander and the process check detect real outages.
+         */
         UNANSWERED,
-        /** An answer that a legal request must never get. */
+        /** The response is never acceptable for a legal request. */
         WRONG
     }
 
@@ -92,7 +94,7 @@ final class FailedCall extends RuntimeException {
         return kind;
     }
 
-    /** One of docs/reference/errors.md; empty where the failure has none. */
+    /** Returns a reason from docs/reference/errors.md, or an empty string if the failure has none. */
     String reason() {
         return reason;
     }

@@ -26,38 +26,38 @@ public final class HeavyOptions {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "What a round draws from, with commas between: ${COMPLETION-CANDIDATES}. Default: all that this machine allows.")
+                    "Comma-separated operations to choose from: ${COMPLETION-CANDIDATES}. Default: all that this machine supports.")
     List<Operation> operations = new ArrayList<>();
 
     @Option(
             names = "--load-seconds",
             paramLabel = "N",
-            description = "The longest load of a round; the kill comes in its second half. Default: 10.")
+            description = "Maximum duration of a round's load. The node is killed in the second half. Default: 10.")
     int loadSeconds = 10;
 
     @Option(
             names = "--stall-seconds",
             paramLabel = "N",
-            description = "The longest publish-to-delivery time that a bystander may see. Default: 2.")
+            description = "Maximum publish-to-delivery latency for a bystander (a client with a light load). Default: 2.")
     int stallSeconds = 2;
 
     @Option(
             names = "--server-jar",
             paramLabel = "JAR",
-            description = "The built server of another version, to test it instead of this one.")
+            description = "The server jar of another version, to test instead of this one.")
     Path serverJar;
 
-    /** What is wrong with these options, and what to give instead. */
+    /** Validates the options, and returns an error message if they are invalid. */
     public Optional<String> findProblem() {
         if (loadSeconds < 1 || loadSeconds > LOAD_SECONDS_MAX || stallSeconds < 1) {
             return Optional.of(
-                    "give --load-seconds from 1 to %d, and --stall-seconds from 1 on".formatted(LOAD_SECONDS_MAX));
+                    "--load-seconds must be from 1 to %d, and --stall-seconds at least 1".formatted(LOAD_SECONDS_MAX));
         }
         if (serverJar != null && !Files.isRegularFile(serverJar)) {
-            return Optional.of("--server-jar=%s: give the file mq-server.jar of a built version".formatted(serverJar));
+            return Optional.of("--server-jar=%s: not a file; specify the mq-server.jar of a built version".formatted(serverJar));
         }
         if (operations.contains(Operation.FULL_DISK) && !SmallDisk.isPossible()) {
-            return Optional.of("--operations: full-disk needs root, mkfs.ext4 and loop devices; leave it out");
+            return Optional.of("--operations: full-disk needs root, mkfs.ext4 and loop devices; omit it");
         }
         return Optional.empty();
     }

@@ -5,10 +5,10 @@ import com.google.gson.GsonBuilder;
 import java.util.List;
 
 /**
- * The result of a heavy run, which ends with the first round that finds something.
+ * The result of a heavy run, which ends after the first round with a finding.
  *
- * @param rounds how many ran, including one that failed
- * @param operations those of the last round, with the sizes that they drew
+ * @param rounds the number of rounds, including a failed one
+ * @param operations the operations of the last round, with their sizes
  * @param logs the directory with a subdirectory for each node
  */
 public record HeavyReport(
@@ -20,7 +20,7 @@ public record HeavyReport(
         List<String> operations,
         String logs) {
 
-    /** Each round has a seed of its own, so that a run can begin with any round of another. */
+    /** Each round has its own seed, so that any round can be repeated as the first of a new run. */
     static long seedOfRound(long seed, int round) {
         return seed + round - 1;
     }
@@ -45,10 +45,10 @@ public record HeavyReport(
         return """
                 FAILED in round %d of seed %d
                   %s
-                Operations under way:
+                Operations in progress:
                   %s
                 The logs are in %s
-                --seed %d --rounds 1 draws this round again, without what earlier rounds left behind.""".formatted(
+                --seed %d --rounds 1 repeats this round, without the data of earlier rounds.""".formatted(
                         rounds,
                         seed,
                         String.join("\n  ", findings),

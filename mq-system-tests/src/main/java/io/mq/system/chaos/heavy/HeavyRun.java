@@ -34,10 +34,10 @@ public final class HeavyRun {
     private static final Duration BUDGET_INTERVAL = Duration.ofMillis(500);
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(5);
 
-    /** As long as several nodes take to boot on two busy cores. */
+    /** Long enough for several nodes to start on two busy cores. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-    /** After a start, replicas may be behind and due messages on their way. */
+    /** After a restart, replicas may lag and due messages may not have been appended yet. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
     private final HeavyOptions options;
@@ -46,10 +46,12 @@ public final class HeavyRun {
     private final Map<String, String> settings;
     private final PrintStream progress;
 
-    /** Those of the round before. Their data stays for a second round, beside the new load and through its kill. */
+    /** The applications of the previous round. Their data is kept through one more round and its kill. */
     private List<Application> previous = List.of();
 
-    /** Of older applications. They run as part of the load, and what a kill interrupts goes on in the next round. */
+    /**
+     * The cleanup tasks of older applications. They are part of the load, and resume in the next round after a kill.
+     */
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
     private long promisesChecked;
@@ -64,7 +66,7 @@ public final class HeavyRun {
         this.progress = progress;
     }
 
-    /** Ends after the first round that finds something. */
+    /** Runs the rounds, and stops after the first one with a finding. */
     public HeavyReport run(int rounds, long seed) throws IOException, InterruptedException {
         List<Operation> operations = possibleOperations();
         Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -101,12 +103,12 @@ public final class HeavyRun {
         List<Operation> all = new ArrayList<>(List.of(Operation.values()));
         if (!SmallDisk.isPossible()) {
             all.remove(Operation.FULL_DISK);
-            progress.println("left out: full-disk, which needs root, mkfs.ext4 and loop devices");
+            progress.println("skipped: full-disk, which needs root, mkfs.ext4 and loop devices");
         }
         return all;
     }
 
-    /** All limits keep their defaults. Background work comes often enough to meet the load of each round. */
+    /** All limits keep their defaults. Background tasks run often enough to overlap the load of each round. */
     private ServerOptions serverOptions() {
         ServerOptions server = ServerOptions.in(directory)
                 .withJvm("-Xmx256m")
@@ -164,7 +166,7 @@ public final class HeavyRun {
         CompletableFuture<Void> warmUp = round.startObserver("bystanders", () -> bystanders.forEach(Bystander::warmUp));
         awaitLoad(round, List.of(warmUp), CATCH_UP_TIMEOUT);
         if (!warmUp.isDone()) {
-            round.report(Finding.STALLED, "a bystander got no message through before the load began");
+            round.report(Finding.STALLED, "a bystander could not publish and receive a message before the load began");
             return;
         }
         for (Bystander bystander : bystanders) {
@@ -229,12 +231,15 @@ public final class HeavyRun {
         }
     }
 
-    /** A node that is writing its crash report is still alive, and one without direct memory may stay so. */
+    /**
+     * Also searches the logs, because a node is still alive while it writes a crash report, and may survive running out
+     * of direct memory.
+     */
     private static void reportDeaths(Round round) {
         for (Node node : round.nodes()) {
             Optional<String> outOfMemory = node.findOutOfMemory();
             if (outOfMemory.isPresent() || !node.isAlive()) {
-                round.report(Finding.DIED, node.id() + ": " + outOfMemory.orElse("the process ended by itself"));
+                round.report(Finding.DIED, node.id() + ": " + outOfMemory.orElse("the process exited unexpectedly"));
             }
         }
     }
@@ -308,7 +313,7 @@ public final class HeavyRun {
             try {
                 breach = Api.attempt(() -> promise.findBreach(api));
             } catch (FailedCall e) {
-                breach = Optional.of("it cannot be read: " + e.getMessage());
+                breach = Optional.of("the data cannot be read: " + e.getMessage());
                 if (e.reason().equals("INTERNAL")) {
                     return breach;
                 }

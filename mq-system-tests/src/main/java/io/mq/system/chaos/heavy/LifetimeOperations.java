@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Operations in which messages come late or go early: schedules, expiry, retention, deletion and a full disk. */
+/** Operations that delay or remove messages: scheduling, expiry, retention, deletion and a full disk. */
 final class LifetimeOperations {
 
     private static final int THREADS = 4;
@@ -78,7 +78,7 @@ final class LifetimeOperations {
                 .getTopic();
     }
 
-    /** Batches in which all messages but the last expire before the restart is over. */
+    /** Publishes batches in which all messages but the last expire before the restart completes. */
     static void expiringMessages(Application app, Dice dice) {
         // The ledger cannot check this topic: a fetch cuts expired messages out of their batches.
         Topic topic = app.createTopic(
@@ -126,7 +126,7 @@ final class LifetimeOperations {
         publishMegabytes(topic, dice, dice.upTo(BATCHES_MAX));
     }
 
-    /** The disk fills while producers go on, and an operator shortens the retention to get out of it. */
+    /** Fills the disk while producers publish, and then frees space by shortening the retention. */
     static void fullDisk(Application app, Dice dice) {
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
@@ -146,7 +146,7 @@ final class LifetimeOperations {
         });
     }
 
-    /** Retention has to copy a parked message out of its way. */
+    /** Parks a message, which retention must copy before it can delete the segment. */
     private static void parkOneMessage(Topic topic, Dice dice) {
         Application app = topic.owner();
         String group = QueueOperations.createQueueGroup(app, "");
@@ -180,7 +180,7 @@ final class LifetimeOperations {
         topic.owner().inParallel(THREADS, megabytes, dice, (i, own) -> topic.publish(i % topic.partitions(), batch));
     }
 
-    /** Deletes a topic under its producers and readers. */
+    /** Deletes a topic while producers and readers use it. */
     static void deletionUnderLoad(Application app, Dice dice) {
         Topic topic = app.createTopic(
                 "",
@@ -199,7 +199,7 @@ final class LifetimeOperations {
                                 .setName(topic.name())
                                 .build()));
                 app.expect(api -> Promise.breachIf(
-                        Application.ifPresent(() -> describe(api, topic)), topic.name() + " was deleted and is back"));
+                        Application.ifPresent(() -> describe(api, topic)), topic.name() + " was deleted but exists again"));
                 return;
             }
             Application.ifPresent(() -> {

@@ -8,15 +8,18 @@ import java.util.List;
 /** Checks the shares of a node's memory budget, as {@code GET /api/v1/node} reports them. */
 final class MemoryShares {
 
-    /** A share admits one request that does not fit, and corrects estimates later: the largest message, twice. */
+    /**
+     * A share admits one request beyond its limit and corrects estimates later, so it may overshoot by two maximum-size
+     * messages.
+     */
     private static final long OVERSHOOT_BYTES_MAX = 2L * Topic.MESSAGE_BYTES_MAX;
 
-    /** A body that is larger than its share passes alone, and is charged for the four copies that REST makes of it. */
+    /** A body that exceeds its share is admitted alone, and is charged for the four copies that REST makes of it. */
     private static final long LARGEST_BODY_BYTES = 4L * Topic.MESSAGE_BYTES_MAX;
 
     private MemoryShares() {}
 
-    /** A sentence for each share that is over its limit; none for a version without a budget. */
+    /** Describes each share that exceeds its limit. The list is empty for a version without a memory budget. */
     static List<String> findExceeded(JsonObject node) {
         List<String> exceeded = new ArrayList<>();
         if (!node.has("memory")) {
@@ -36,7 +39,7 @@ final class MemoryShares {
 
     private static long reserved(String share, long limit) {
         if (share.equals("queue-state")) {
-            // The budget reserves half as much again for queues, in which paused partitions go on slowly.
+            // The budget reserves an extra 50% for queues, with which paused partitions make slow progress.
             return limit + limit / 2;
         }
         return share.startsWith("http-") ? Math.max(limit, LARGEST_BODY_BYTES) : limit;

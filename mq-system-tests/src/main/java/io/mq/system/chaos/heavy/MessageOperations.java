@@ -12,7 +12,7 @@ import java.util.List;
 /** Operations that publish messages of an extreme shape, and then read them in every way. */
 final class MessageOperations {
 
-    /** What one operation publishes at the most: half of the heap, and little enough for a round of seconds. */
+    /** The most that one operation publishes. This is half of the heap, but still fits in a round of a few seconds. */
     private static final int VOLUME_BYTES_MAX = 128 << 20;
 
     private static final int MESSAGES_MAX = 2000;
@@ -78,7 +78,7 @@ final class MessageOperations {
         publishBatchesAndRead(app, dice, dice.oneOf(List.of(Compression.values())), count, record);
     }
 
-    /** A few kilobytes on the wire and on disk, and up to the largest batch once decompressed. */
+    /** Publishes batches of a few kilobytes that decompress to as much as the maximum batch size. */
     static void compressedBatches(Application app, Dice dice) {
         Record record = Topic.message(ByteString.copyFrom(new byte[dice.upTo(MESSAGE_BYTES_MAX)]));
         int count = Math.max(1, MESSAGE_BYTES_MAX / (record.getSerializedSize() + Long.BYTES));

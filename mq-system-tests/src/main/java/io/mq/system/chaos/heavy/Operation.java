@@ -24,7 +24,7 @@ enum Operation {
     SLOW_CLIENTS(SlowClientOperations::slowClients),
     DEAD_CLIENTS(SlowClientOperations::deadClients);
 
-    @SuppressWarnings("ImmutableEnumChecker") // References to static methods have no state.
+    @SuppressWarnings("ImmutableEnumChecker") // The method references are stateless.
     private final BiConsumer<Application, Dice> body;
 
     Operation(BiConsumer<Application, Dice> body) {
@@ -35,7 +35,7 @@ enum Operation {
         body.accept(app, dice);
     }
 
-    /** As on the command line. */
+    /** Returns the name that the command line uses. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -6,7 +6,7 @@ import java.util.Optional;
 @FunctionalInterface
 interface Promise {
 
-    /** What is missing or different; empty where the promise is kept. May be called many times. */
+    /** Describes what is missing or different, or returns empty if the promise is kept. May be called repeatedly. */
     Optional<String> findBreach(Api api);
 
     static Optional<String> breachIf(boolean isBroken, String what) {

@@ -6,7 +6,7 @@ import io.mq.proto.QueueFigures;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Holds a queue group's statistics against what was published to its topic and what its workers settled. Thread-safe. */
+/** Checks a queue group's statistics against the published messages and the workers' acks. Thread-safe. */
 final class QueueAccount implements Promise {
 
     private final String group;
@@ -15,13 +15,13 @@ final class QueueAccount implements Promise {
     private long acksSent;
     private long acksConfirmed;
 
-    /** @param published how many messages the group's only topic has acknowledged */
+    /** Creates an account; {@code published} counts the acknowledged messages of the group's only topic. */
     QueueAccount(String group, LongSupplier published) {
         this.group = group;
         this.published = published;
     }
 
-    /** To be called before the request, since a kill may leave it carried out and unanswered. */
+    /** Call this before the request, because a kill may lose the response to acks that took effect. */
     synchronized void sendingAcks(long count) {
         acksSent += count;
     }

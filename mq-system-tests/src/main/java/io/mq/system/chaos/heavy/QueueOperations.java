@@ -29,14 +29,16 @@ final class QueueOperations {
     private static final int KEYED_MESSAGES_MAX = 100_000;
     private static final int WORKERS_MAX = 8;
 
-    /** More than a round has time for; it bounds the work where messages come back for ever. */
+    /** This is more than fits in a round. It bounds the work if messages are redelivered forever. */
     private static final int RECEIVES_MAX = 500;
 
     private static final List<Action> FAILURES = List.of(Action.NACK, Action.REJECT, Action.PARK);
 
     private QueueOperations() {}
 
-    /** An outage downstream: every group fails every message with a long reason, and an operator then redrives. */
+    /**
+     * Simulates a downstream outage: every group fails every message with a long reason, and an operator then redrives.
+     */
     static void failingWorkers(Application app, Dice dice) {
         Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX));
         int perPartition = dice.upTo(Reader.MESSAGES_MAX);
@@ -61,7 +63,7 @@ final class QueueOperations {
         });
     }
 
-    /** From one key that blocks all other messages to a key for each message. */
+    /** Varies the number of keys, from one key that blocks all other messages to one key per message. */
     static void manyKeys(Application app, Dice dice) {
         Topic topic = app.createTopic("", dice.upTo(WORKERS_MAX));
         int batches = dice.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
@@ -86,7 +88,7 @@ final class QueueOperations {
                 workers, workers, dice, (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
     }
 
-    /** Without a circuit breaker and with a long backoff, so that failed messages pile up. */
+    /** Creates a group with a long backoff and no circuit breaker, so that failed messages pile up. */
     static String createQueueGroup(Application app, String suffix) {
         String group = app.group(suffix);
         GroupSettings settings = GroupSettings.newBuilder()
@@ -124,7 +126,7 @@ final class QueueOperations {
                 .toList();
     }
 
-    /** Works for one group, on any number of threads. */
+    /** A worker of one group. Thread-safe. */
     private static final class Worker {
 
         private final Topic topic;
@@ -166,7 +168,7 @@ final class QueueOperations {
             }
         }
 
-        /** Only a first delivery shows that the group has come to the topic. */
+        /** The group is known to have state in the topic only after its first delivery. */
         private synchronized void expectAccount() {
             if (!isAccountExpected) {
                 isAccountExpected = true;

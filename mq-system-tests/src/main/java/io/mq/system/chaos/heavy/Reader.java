@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** The ways to read a topic, each asking for as much as one call may. */
+/** The APIs that read a topic. Each requests the maximum that one call allows. */
 enum Reader {
     FETCH,
     PEEK,
@@ -38,7 +38,7 @@ enum Reader {
     private static final int CALLS_PER_READER = 3;
     private static final int WAIT_MILLIS = 1000;
 
-    /** Has many readers, of one kind or of all, read a topic at the same time. */
+    /** Reads a topic with many concurrent readers, of one kind or of all kinds. */
     static void readTogether(Topic topic, Dice dice) {
         Application app = topic.owner();
         int readers = dice.upTo(READERS_MAX);
@@ -56,7 +56,7 @@ enum Reader {
         return dice.oneIn(2) ? all : List.of(dice.oneOf(all));
     }
 
-    /** @param streamTime for how long a stream stays open at the most */
+    /** Makes one read call. A stream stays open for at most {@code streamTime}. */
     void read(Api api, Topic topic, int partition, String queueGroup, Duration streamTime) {
         String name = topic.name();
         String path = "topics/" + name;

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** What the clients of one round share: their threads and connections, the end of the load, and the findings. Thread-safe. */
+/** The state that the clients of one round share: threads, connections, the stop flag and the findings. Thread-safe. */
 final class Round {
 
     enum Finding {
@@ -32,7 +32,7 @@ final class Round {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration CLIENTS_END_TIMEOUT = Duration.ofSeconds(60);
 
-    /** Of each kind: a fault usually hits many clients alike. */
+    /** The limit per kind of finding. One defect usually affects many clients in the same way. */
     private static final int FINDINGS_MAX = 3;
 
     private final List<Node> nodes;
@@ -52,7 +52,7 @@ final class Round {
         return nodes;
     }
 
-    /** Has a connection closed at the end of the round. */
+    /** Registers a connection to be closed at the end of the round. */
     synchronized <T extends Closeable> T own(T connection) {
         connections.add(connection);
         if (isOver) {
@@ -62,18 +62,19 @@ final class Round {
     }
 
     /**
-     * Runs a client on a thread of its own until it is done, a limit refuses it, or the round is over. The thread has a low
-     * priority: hundreds of them would otherwise take the processors from the nodes, which clients on other machines cannot.
+     * Runs a client on its own thread until it finishes, exceeds a limit, or the round ends. The thread has low
+     * priority, because hundreds of them would otherwise take CPU time from the nodes, which remote clients cannot do.
      */
     CompletableFuture<Void> start(String name, Runnable client) {
         return start(name, client, Thread.MIN_PRIORITY);
     }
 
-    /** The same for a client that measures the nodes. */
+    /** Runs a client that measures the nodes, at normal priority. */
     CompletableFuture<Void> startObserver(String name, Runnable client) {
         return start(name, client, Thread.NORM_PRIORITY);
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Priorities keep the load from taking CPU time from the nodes.
     private synchronized CompletableFuture<Void> start(String name, Runnable client, int priority) {
         Runnable task = () -> {
             Thread.currentThread().setPriority(priority);
@@ -91,9 +92,9 @@ final class Round {
                 report(Finding.WRONG_ANSWER, name + ": " + e.getMessage());
             }
         } catch (CancellationException roundIsOver) {
-            // The usual end of a client that has more to do than fits a round.
+            // This is normal for a client that has more work than fits in a round.
         } catch (RuntimeException | OutOfMemoryError e) {
-            report(Finding.WRONG_ANSWER, "%s could not go on: %s at %s".formatted(name, e, List.of(e.getStackTrace())));
+            report(Finding.WRONG_ANSWER, "%s failed: %s at %s".formatted(name, e, List.of(e.getStackTrace())));
         }
     }
 
@@ -131,7 +132,7 @@ final class Round {
         }
     }
 
-    /** Waits for so long, or until the round is over. */
+    /** Waits for the given time, or until the round ends. */
     void pause(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         while (!isOver && end - System.nanoTime() > 0) {
@@ -153,7 +154,9 @@ final class Round {
         return longest;
     }
 
-    /** Leaves so many bytes on the disk of each node. Publishing may then be refused, so stalls no longer count. */
+    /**
+     * Fills each node's disk until {@code freeBytes} remain. Publishing may then be refused, so stalls no longer count.
+     */
     void fillDisks(long freeBytes) {
         stopStallClocks();
         try {
@@ -169,7 +172,7 @@ final class Round {
         stallClocks.values().forEach(StallClock::stop);
     }
 
-    /** Kills a node under whatever is under way, and then ends all clients. */
+    /** Kills a node while calls are in flight, and then stops all clients. */
     void endByKilling(Node victim) throws InterruptedException {
         synchronized (this) {
             stopStallClocks();
@@ -205,7 +208,7 @@ final class Round {
         return findings.values().stream().flatMap(List::stream).toList();
     }
 
-    /** How often each acceptable refusal came. */
+    /** Returns the number of acceptable refusals by reason. */
     synchronized Map<String, Integer> refusals() {
         return new TreeMap<>(refusals);
     }

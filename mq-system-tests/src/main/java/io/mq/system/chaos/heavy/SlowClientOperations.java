@@ -30,7 +30,7 @@ final class SlowClientOperations {
         run(app, dice, bytesPerSecond, Long.MAX_VALUE);
     }
 
-    /** Clients that stop in the middle of a request or a response, as when their machine loses power. */
+    /** Runs clients that stop in the middle of a request or response, as if their machine had lost power. */
     static void deadClients(Application app, Dice dice) {
         int bytesMax = 1024 + dice.upTo(1 << 20);
         app.begins("links that go silent after %d bytes".formatted(bytesMax));

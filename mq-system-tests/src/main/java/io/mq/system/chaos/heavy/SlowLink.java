@@ -11,8 +11,8 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * A TCP relay on loopback that makes any client slow or dead: it passes on a trickle, and after some bytes nothing,
- * without closing the connection. It ends with its round.
+ * A TCP proxy on loopback that simulates a slow or dead client. It limits the bandwidth, and after a number of bytes
+ * stops forwarding without closing the connection. It is closed at the end of its round.
  */
 final class SlowLink implements Closeable {
 
@@ -26,8 +26,10 @@ final class SlowLink implements Closeable {
     private final long bytesMax;
 
     /**
-     * @param nodeAddress {@code host:port} of a node on loopback
-     * @param bytesMax for each connection and direction
+     * Starts a proxy.
+     *
+     * @param nodeAddress the {@code host:port} of a node on loopback
+     * @param bytesMax the number of bytes to forward per connection and direction
      */
     static SlowLink open(Round round, String nodeAddress, int bytesPerSecond, long bytesMax) {
         try {
@@ -57,14 +59,14 @@ final class SlowLink implements Closeable {
             while (!round.isOver()) {
                 Socket client = round.own(listener.accept());
                 Socket node = round.own(new Socket());
-                // Else the kernel would take megabytes on the client's behalf.
+                // Otherwise the kernel would buffer megabytes on the client's behalf.
                 node.setReceiveBufferSize(CHUNK_BYTES);
                 node.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), nodePort));
                 var unusedUp = round.start("slow link", () -> relay(client, node));
                 var unusedDown = round.start("slow link", () -> relay(node, client));
             }
         } catch (IOException closed) {
-            // The round is over, or the node has died, which the run finds by itself.
+            // The round is over or the node has died. The run detects a dead node separately.
         }
     }
 

@@ -3,7 +3,7 @@ package io.mq.system.chaos.heavy;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** The longest time that one of a series of messages was under way, including one that never arrives. Thread-safe. */
+/** Measures the highest latency in a series of messages, including a message that never arrives. Thread-safe. */
 final class StallClock {
 
     private final LongSupplier nanoTime;
@@ -27,7 +27,7 @@ final class StallClock {
         isUnderWay = false;
     }
 
-    /** Time after this does not count: a node is killed, or the disk is filled. */
+    /** Stops measuring, before a node is killed or a disk is filled. */
     synchronized void stop() {
         measure();
         isStopped = true;

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** A topic of an application. What is published through it goes into its ledger. */
+/** A topic of an application. Messages that are published through this record are added to its ledger. */
 record Topic(Application owner, String name, int partitions, TopicLedger ledger) {
 
     /** The default of {@code mq.limits.message-bytes-max}, which also bounds a batch. */
@@ -69,7 +69,7 @@ record Topic(Application owner, String name, int partitions, TopicLedger ledger)
                 message);
     }
 
-    /** As JSON, or as a plain body where the message has nothing but a payload and {@code prefersPlain} is set. */
+    /** Publishes as JSON, or as a raw body if {@code prefersPlain} is set and the message has only a payload. */
     void publishOverRest(int partition, Record message, boolean prefersPlain) {
         String path = "topics/%s/messages".formatted(name);
         JsonObject answer;

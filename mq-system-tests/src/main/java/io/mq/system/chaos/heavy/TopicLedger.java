@@ -22,7 +22,7 @@ final class TopicLedger implements Promise {
 
     private final String topic;
 
-    /** By partition and base offset. */
+    /** The batches by partition and base offset. */
     private final Map<Integer, TreeMap<Long, Entry>> partitions = new TreeMap<>();
 
     private Optional<String> reusedOffset = Optional.empty();
@@ -76,7 +76,7 @@ final class TopicLedger implements Promise {
                 .getBatchesList());
     }
 
-    /** @param fetch returns some stored batches of a partition, from an offset on */
+    /** Compares the ledger with the stored batches, which {@code fetch} reads by partition and start offset. */
     synchronized Optional<String> compareWith(BiFunction<Integer, Long, List<RecordBatch>> fetch) {
         for (var partition : partitions.entrySet()) {
             Map<Long, Entry> stored = new HashMap<>();
