@@ -13,7 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.SharedRules;
 
-/** The arrows of the architecture page, as far as they begin in this module. */
+/** Checks the dependency rules of the architecture page for this module. */
 @AnalyzeClasses(packages = "io.mq.ejb", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 

@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /**
- * Ports for nodes that listen on the loopback interface. A port is unbound between its choice and the node's start, and while the
- * node restarts. So each process reserves a range by listening on its first port, and gives out the others in turn.
+ * Allocates loopback ports for test nodes. A port is unbound until its node starts, and during restarts, so another
+ * process could take it. Each process therefore reserves a range by listening on its first port, and hands out the
+ * remaining ports in turn.
  */
 public final class LoopbackPorts {
 
@@ -16,7 +17,7 @@ public final class LoopbackPorts {
     private static final int TO = 7_000;
     private static final int RANGE = 500;
 
-    /** Open until the process ends. */
+    /** Stays open until the process exits. */
     private static final ServerSocket RESERVATION = reserveRange();
 
     /** Guarded by the class. */

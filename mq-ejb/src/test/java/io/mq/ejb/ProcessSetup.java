@@ -10,7 +10,10 @@ import org.junit.jupiter.api.extension.Extension;
 /** Sets process-wide state before the first test, so that it does not depend on which class runs first. */
 public final class ProcessSetup implements Extension {
 
-    /** They print each setting at each start, and a stack trace for each lost request. An unreferenced logger loses its level. */
+    /**
+     * These loggers print every setting at startup, and a stack trace for each lost request. The list keeps them
+     * reachable, because a garbage-collected logger loses its level.
+     */
     private static final List<Logger> NOISY_LOGGERS = Stream.of(
                     "org.apache.ratis.grpc.server",
                     "org.apache.ratis.grpc.GrpcConfigKeys",

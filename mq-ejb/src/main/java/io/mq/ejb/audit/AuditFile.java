@@ -86,7 +86,7 @@ public final class AuditFile implements Audit, Closeable {
             return CompletableFuture.supplyAsync(() -> AuditTail.read(files, eventsMax), writer);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(BrokerException.of(
-                    Reason.BROKER_BUSY, "too many events wait to be written to the audit; ask again"));
+                    Reason.BROKER_BUSY, "too many events are waiting to be written to the audit log; retry"));
         }
     }
 
@@ -95,7 +95,7 @@ public final class AuditFile implements Audit, Closeable {
         if (lost > 0) {
             LOG.log(
                     Logger.Level.WARNING,
-                    "{0} events are missing in the audit: they came faster than they were written",
+                    "{0} events are missing from the audit log: they arrived faster than they could be written",
                     lost);
             file.publish(new LogRecord(
                     Level.INFO,
@@ -132,7 +132,7 @@ public final class AuditFile implements Audit, Closeable {
         writer.shutdown();
         try {
             if (!writer.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.log(Logger.Level.WARNING, "The audit's last events are not written: the disk takes too long");
+                LOG.log(Logger.Level.WARNING, "The last audit events were not written because the disk is too slow");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -38,10 +38,10 @@ final class ChecksumWatch {
     private static final int DISPUTE_RETRIES = 12;
 
     private static final String DIVERGED =
-            "the replica of shard %s has diverged: at index %d, the checksum of what it has applied differs from the majority's, so it does not lead; stop this node, move its data directory aside and start it again, and it fetches everything from the others";
+            "the replica of shard %s has diverged: at index %d, its checksum differs from the majority's, so it cannot lead; stop this node, move its data directory aside and restart it to fetch all data from the other nodes";
 
     private static final String DISPUTED =
-            "the replicas of shard %s differ: at index %d, the checksum of what this node has applied differs from that of %s, and no majority tells which is right; start the nodes that are missing, or add one, and keep all data directories";
+            "the replicas of shard %s differ: at index %d, this node's checksum differs from that of %s, and no majority agrees on a checksum; start the missing nodes or add a node, and keep all data directories";
 
     private final String shard;
     private final ShardData data;

@@ -94,14 +94,14 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 if (voter.isPresent() && !picture.canAgreeWithout(shard, voter.get(), picture.voterCount(shard))) {
                     throw BrokerException.of(
                             Reason.MAJORITY_AT_RISK,
-                            "without node '%s', the others could not go on: too few of the %d are there and answer; bring them back first"
+                            "without node '%s', the cluster would lose its majority: too few of the %d voters are reachable; bring them back first"
                                     .formatted(nodeId, picture.voterCount(shard)));
                 }
             }
             if (picture.present().stream()
                     .filter(node -> !node.nodeId().equals(nodeId))
                     .allMatch(NodeInfo::isDraining)) {
-                throw notReady("all others are draining, so that nobody could lead; resume one of them first");
+                throw notReady("all other nodes are draining, so no node could lead; resume one of them first");
             }
             ask(nodeId, new NodeRequest.SetDraining(true), PATIENCE);
             return awaitThat(
@@ -113,7 +113,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                                                     next,
                                                     shard,
                                                     leader -> !leader.nodeId().equals(nodeId))),
-                            "node '%s' is to lead nothing, but nobody has taken over from it yet".formatted(nodeId))
+                            "node '%s' is draining, but its leadership has not been transferred yet".formatted(nodeId))
                     .description();
         });
     }
@@ -127,7 +127,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                             next -> next.presentNode(nodeId)
                                     .filter(node -> !node.isDraining())
                                     .isPresent(),
-                            "node '%s' has not said yet that it may lead again".formatted(nodeId))
+                            "node '%s' has not confirmed yet that it has resumed".formatted(nodeId))
                     .description();
         });
     }
@@ -149,7 +149,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             ClusterPicture after = awaitThat(
                     next -> next.shards().containsAll(replicas.keySet())
                             && !next.members().contains(nodeId),
-                    "node '%s' was taken out, but not all have heard of it yet".formatted(nodeId));
+                    "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
             for (String replica : new TreeSet<>(replicas.values())) {
                 // Best effort. A node that misses this notification detects its removal by polling.
                 var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), PATIENCE);
@@ -163,7 +163,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         if (left == 0 || !picture.canAgreeWithout(shard, voter, left)) {
             throw BrokerException.of(
                     Reason.MAJORITY_AT_RISK,
-                    "without node '%s', %d would be left, of which too few are there and answer to go on; add or bring back others first"
+                    "without node '%s', %d voters would be left, and too few of them are reachable to form a majority; add or bring back other nodes first"
                             .formatted(nodeId, left));
         }
     }
@@ -181,11 +181,11 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 picture.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         String next = picture.shard(shard)
                 .flatMap(status -> status.nearest(answering))
-                .orElseThrow(() -> notReady("no follower is known to be near the end of the log"));
+                .orElseThrow(() -> notReady("no follower is known to have caught up with the leader"));
         handOver(picture, shard, next);
         awaitThat(
                 after -> isLed(after, shard, leader -> !leader.peerId().equals(voter)),
-                "nobody has taken over the lead yet");
+                "leadership has not been transferred yet");
     }
 
     private void handOver(ClusterPicture picture, String shard, String peerId) {
@@ -199,24 +199,24 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             if (!picture.shards().contains(shard)) {
                 throw BrokerException.of(
                         Reason.SHARD_NOT_FOUND,
-                        "there is no shard '%s'; there is '%s'"
+                        "there is no shard '%s'; the cluster has '%s'"
                                 .formatted(shard, String.join("', '", picture.shards())));
             }
             NodeInfo next = requirePresent(picture, nodeId);
             if (picture.replicaOf(shard, nodeId).isPresent()
                     && picture.voterOf(shard, nodeId).isEmpty()) {
-                throw notReady("node '%s' observes shard %s, and only who votes can lead; %s do"
+                throw notReady("node '%s' is an observer of shard %s, and only a voter can lead; the voters are %s"
                         .formatted(nodeId, shard, picture.votingNodes(shard)));
             }
             if (picture.voterOf(shard, nodeId).filter(next.peerId()::equals).isEmpty()) {
-                throw notReady("node '%s' is no member yet; wait until it is ready".formatted(nodeId));
+                throw notReady("node '%s' is not a member yet; wait until it is ready".formatted(nodeId));
             }
             if (next.isDraining()) {
                 throw notReady("node '%s' is draining; resume it first".formatted(nodeId));
             }
             if (!next.isFit()) {
                 throw notReady(
-                        "the disk of node '%s' is full, or it is behind the others, or its replica has failed; 'mq cluster describe' shows its problems"
+                        "node '%s' has a full disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
                                 .formatted(nodeId));
             }
             if (!leader(picture, shard).nodeId().equals(nodeId)) {
@@ -225,7 +225,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             return awaitThat(
                             after -> isLed(
                                     after, shard, leader -> leader.nodeId().equals(nodeId)),
-                            "node '%s' does not lead yet".formatted(nodeId))
+                            "node '%s' is not the leader yet".formatted(nodeId))
                     .description();
         });
     }
@@ -236,7 +236,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             ClusterPicture picture = look();
             picture.memberWithout(Levels.NEWEST).ifPresent(nodeId -> {
                 throw notReady(
-                        "node '%s' is not there, or runs a version of mq that does not know feature level %d; start this one there, or remove the node"
+                        "node '%s' is unreachable, or runs a version of mq that does not support feature level %d; start this version on that node, or remove the node"
                                 .formatted(nodeId, Levels.NEWEST));
             });
             for (String shard : picture.shards()) {
@@ -244,7 +244,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             }
             return awaitThat(
                             next -> next.self().reachedLevel() >= Levels.NEWEST,
-                            "the feature level is being raised, but this node has not heard of it yet")
+                            "the feature level is being raised, but this node has not applied the change yet")
                     .description();
         });
     }
@@ -254,13 +254,13 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 operations,
                 operation,
                 () -> BrokerException.of(
-                        Reason.BROKER_BUSY, "too many operations on the cluster are under way; wait for them"));
+                        Reason.BROKER_BUSY, "too many cluster operations are in progress; wait for them to finish"));
     }
 
     private ClusterPicture look() {
         Connection current = connection;
         if (current == null) {
-            throw BrokerException.notLeading("this node is not connected to the others of its cluster yet; ask again");
+            throw BrokerException.notLeading("this node is not connected to its cluster yet; retry");
         }
         NodeInfo self = current.self.get();
         List<NodeInfo> present = current.peers.present();
@@ -272,7 +272,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     private static NodeInfo requirePresent(ClusterPicture picture, String nodeId) {
         return picture.presentNode(nodeId)
                 .orElseThrow(() -> picture.members().contains(nodeId)
-                        ? notReady("node '%s' is not there; start it first".formatted(nodeId))
+                        ? notReady("node '%s' is unreachable; start it first".formatted(nodeId))
                         : noSuchNode(picture, nodeId));
     }
 
@@ -289,7 +289,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     private static NodeInfo leader(ClusterPicture picture, String shard) {
         return picture.leader(shard)
                 .orElseThrow(() -> BrokerException.notLeading(
-                        "nobody leads shard %s at the moment; try again when somebody does".formatted(shard)));
+                        "shard %s has no leader at the moment; retry after the election".formatted(shard)));
     }
 
     /** Returns whether the shard's leader matches the predicate and has applied all entries of earlier terms. */
@@ -308,7 +308,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             }
             if (System.nanoTime() - end > 0) {
                 throw BrokerException.of(
-                        Reason.OUTCOME_UNKNOWN, otherwise + "; describe the cluster to see what has become of it");
+                        Reason.OUTCOME_UNKNOWN, otherwise + "; describe the cluster to check the outcome");
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
@@ -319,7 +319,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             var unused =
                     connection.peers.ask(nodeId, request.encoded(), patience).join();
         } catch (CompletionException e) {
-            throw notReady("node '%s' has not done it: %s; describe the cluster, then try again"
+            throw notReady("the request to node '%s' failed: %s; describe the cluster, then retry"
                     .formatted(nodeId, e.getCause().getMessage()));
         }
     }

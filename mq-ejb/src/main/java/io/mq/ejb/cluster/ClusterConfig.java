@@ -76,7 +76,7 @@ public record ClusterConfig(
         given.name().filter(name -> name.port() != address.port()).ifPresent(name -> {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "mq.cluster.seeds=dns:%s has another port than mq.cluster.addr=%s; the DNS knows no ports, so all nodes of a name need the same"
+                    "mq.cluster.seeds=dns:%s has a different port than mq.cluster.addr=%s; DNS returns no ports, so all nodes must use the same port"
                             .formatted(name, address));
         });
         return given.name().isEmpty() && given.addresses().isEmpty() ? ClusterSeeds.of(List.of(address)) : given;
@@ -87,14 +87,14 @@ public record ClusterConfig(
         if (seeds.name().isPresent()) {
             return given.orElseThrow(() -> new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "mq.cluster.seeds=dns:%s does not say how many nodes there will be; say by mq.cluster.size (--cluster-size) how many form the cluster, such as 3"
+                    "mq.cluster.seeds=dns:%s does not give the number of nodes; set mq.cluster.size (--cluster-size) to the number of nodes that form the cluster, such as 3"
                             .formatted(seeds.name().get())));
         }
         int listed = seeds.addresses().size();
         if (given.isPresent() && given.get() != listed) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "mq.cluster.size=%d is not the number of nodes in mq.cluster.seeds, %d; all of those form the cluster: list them all, or leave mq.cluster.size away"
+                    "mq.cluster.size=%d differs from the number of nodes in mq.cluster.seeds, %d; list all nodes that form the cluster as seeds, or omit mq.cluster.size"
                             .formatted(given.get(), listed));
         }
         return listed;
@@ -107,7 +107,7 @@ public record ClusterConfig(
             throw bad(
                     setting,
                     given,
-                    "has a port that nobody knows beforehand",
+                    "has no fixed port",
                     new HostAndPort(given.host(), usualPort(setting)));
         }
         if (given.host().isEmpty() || isAny(given.host())) {
@@ -121,7 +121,7 @@ public record ClusterConfig(
             throw bad(
                     setting,
                     given,
-                    "is reached from this machine alone, unlike mq.cluster.addr=" + address,
+                    "is reachable only from this machine, unlike mq.cluster.addr=" + address,
                     new HostAndPort(address.host(), given.port()));
         }
         return given;
@@ -135,7 +135,7 @@ public record ClusterConfig(
             Setting<HostAndPort> setting, HostAndPort given, String complaint, HostAndPort better) {
         return new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
-                "%s=%s %s; the other nodes of the cluster pass calls on to it: give one that they reach, such as %s"
+                "%s=%s %s; the other nodes of the cluster forward calls to this address, so set one that they can reach, such as %s"
                         .formatted(setting.key(), given, complaint, better));
     }
 

@@ -46,7 +46,7 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         load(disk, directory).ifPresent(found -> {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "the data directory %s is that of node '%s' of a cluster, which goes on without what a single node would add; start it with --cluster-addr as before, or choose another --data-dir"
+                    "the data directory %s belongs to node '%s' of a cluster, which would not receive what a standalone node writes; start it with --cluster-addr as before, or choose another --data-dir"
                             .formatted(directory, found.nodeId()));
         });
     }
@@ -63,13 +63,13 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         if (stored.isPresent() && stored.get().shards != config.shards()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "mq.cluster.shards=%d, and the cluster of the data directory %s has %d, which stay what they were when it was formed; start the node with mq.cluster.shards=%d"
+                    "mq.cluster.shards=%d, but the cluster of the data directory %s has %d, and the number of shards is fixed when a cluster is formed; start the node with mq.cluster.shards=%d"
                             .formatted(config.shards(), directory.root(), stored.get().shards, stored.get().shards));
         }
         if (stored.isPresent() && !nodeId.isEmpty() && !nodeId.equals(stored.get().nodeId)) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "the data directory %s is that of node '%s' of its cluster, not of '%s'; start it with --node-id %s or choose another --data-dir"
+                    "the data directory %s belongs to node '%s' of its cluster, not to '%s'; start it with --node-id %s or choose another --data-dir"
                             .formatted(directory.root(), stored.get().nodeId, nodeId, stored.get().nodeId));
         }
         return stored;
@@ -91,7 +91,7 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     StartupFailure.CORRUPT_DATA,
-                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; restore it, or move the data directory aside to let the node join its cluster anew"
+                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; restore it, or move the data directory aside to let the node rejoin its cluster"
                             .formatted(path),
                     e);
         } catch (IOException e) {

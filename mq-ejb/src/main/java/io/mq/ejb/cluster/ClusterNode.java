@@ -236,7 +236,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         } catch (IOException e) {
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
-                    "this node cannot listen for the others of its cluster at mq.cluster.addr=%s: %s; give an address of this machine where the port and the next are free"
+                    "this node cannot listen for cluster traffic at mq.cluster.addr=%s: %s; set an address of this machine where both the port and the next port are free"
                             .formatted(config.address(), e.getMessage()),
                     e);
         }
@@ -287,7 +287,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         try {
             ticks.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.log(Level.DEBUG, "Nothing is decided any more", e);
+            LOG.log(Level.DEBUG, "Skipped a cluster task because the node is stopping", e);
         }
     }
 
@@ -312,7 +312,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
         @Override
         public void refused(String reason) {
-            LOG.log(Level.ERROR, "This node takes part no more: {0}", reason);
+            LOG.log(Level.ERROR, "This node no longer participates in the cluster: {0}", reason);
             isClosed = true;
             refusal = reason;
             leaderships.forEach(leadership -> leadership.update(false, Optional.empty()));
@@ -360,7 +360,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
             try {
                 upkeep.leave();
             } catch (IOException e) {
-                LOG.log(Level.WARNING, "That this node was removed could not be noted; it will be tried again", e);
+                LOG.log(Level.WARNING, "Could not record that this node was removed; the write will be retried", e);
             }
         }
     }
@@ -374,7 +374,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                     states.put(seat.shard(), seat.replica().status());
                 }
             } catch (IOException e) {
-                LOG.log(Level.DEBUG, "No replica to ask", e);
+                LOG.log(Level.DEBUG, "The replica is not available", e);
             }
         }
         return states;
@@ -440,7 +440,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
             return List.of(refusal);
         }
         ClusterUpkeep current = upkeep;
-        return current == null ? List.of("this node is connecting to the others of its cluster") : current.problems();
+        return current == null ? List.of("this node is connecting to its cluster") : current.problems();
     }
 
     @Override

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  */
 record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeState> states) {
 
-    private static final String NO_ANSWER = "the node does not answer";
+    private static final String NO_ANSWER = "the node does not respond";
 
     /** Returns the names of all shards that any node reported, in numeric order. */
     List<String> shards() {
@@ -133,7 +133,7 @@ record ClusterPicture(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeS
                 "",
                 OptionalLong.empty(),
                 Optional.empty(),
-                List.of("the node is not there"));
+                List.of("the node is unreachable"));
     }
 
     private Node node(NodeInfo info) {

@@ -33,13 +33,13 @@ final class ClusterUpkeep {
     private static final Logger LOG = System.getLogger(ClusterUpkeep.class.getName());
 
     private static final String WAS_REMOVED =
-            "this node was removed from its cluster; stop it for good, or start it with an empty data directory to add it again";
+            "this node was removed from its cluster; stop it permanently, or start it with an empty data directory to add it again";
 
     private static final String TAKES_OVER =
-            "this node takes over what its cluster has, because it was away for longer than the log reaches back";
+            "this node is fetching a snapshot, because the Raft log no longer has the entries that it missed";
 
     private static final String LOG_IS_GONE =
-            "this node has lost the log that it has in common with the others; start it with an empty data directory, and it fetches everything from them";
+            "this node has lost its Raft log; start it with an empty data directory to fetch all data from the other nodes";
 
     private final ClusterConfig config;
     private final DataDirectory directory;
@@ -117,7 +117,7 @@ final class ClusterUpkeep {
 
     private void noteFitness(boolean isFit) {
         if (self.isFit() != isFit) {
-            LOG.log(Level.INFO, isFit ? "This node may lead" : "This node is not to lead for now");
+            LOG.log(Level.INFO, isFit ? "This node is eligible for leadership" : "This node is temporarily ineligible for leadership");
             announce(self.withFitness(isFit));
         }
     }
@@ -131,7 +131,7 @@ final class ClusterUpkeep {
 
     /** Logs and reports a failed step. The next step retries. */
     void failed(Exception e) {
-        String text = "something of the cluster failed and is tried again: %s"
+        String text = "cluster maintenance failed and will be retried: %s"
                 .formatted(e.getMessage() == null ? e : e.getMessage());
         if (!text.equals(problem)) {
             problem = text;
@@ -257,7 +257,7 @@ final class ClusterUpkeep {
     // --- requests from other nodes, run on the maintenance thread ---
 
     void setDraining(boolean isDraining) {
-        LOG.log(Level.INFO, isDraining ? "This node is to lead nothing" : "This node may lead again");
+        LOG.log(Level.INFO, isDraining ? "This node is draining" : "This node is no longer draining");
         announce(self.withDraining(isDraining));
     }
 

@@ -130,7 +130,7 @@ final class Coordinator {
                 .ifPresent(node -> {
                     LOG.log(
                             Level.INFO,
-                            "Asking node {0} to hand shard {1} over to {2}",
+                            "Asking node {0} to transfer leadership of shard {1} to {2}",
                             node.nodeId(),
                             nomination.shard(),
                             nomination.node());
@@ -164,7 +164,7 @@ final class Coordinator {
                 .ifPresent(best -> {
                     LOG.log(
                             Level.INFO,
-                            "The leader {0} of shard {1} is gone; asking node {2} to stand for election",
+                            "The leader {0} of shard {1} is unreachable; asking node {2} to start an election",
                             formerLeader,
                             shard,
                             best.nodeId());
@@ -175,7 +175,7 @@ final class Coordinator {
     /** Sends a request to a node without waiting. A failure is only logged. */
     static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration patience) {
         var unused = peers.ask(node.nodeId(), request.encoded(), patience).exceptionally(e -> {
-            LOG.log(Level.INFO, "Node {0} did not do so: {1}", node.nodeId(), e.getMessage());
+            LOG.log(Level.INFO, "The request to node {0} failed: {1}", node.nodeId(), e.getMessage());
             return null;
         });
     }

@@ -36,7 +36,7 @@ sealed interface FirstStep {
                 present.stream().filter(node -> node.shards() != self.shards()).findFirst();
         if (other.isPresent()) {
             return new Wait(
-                    "node %s has mq.cluster.shards=%d and this node mq.cluster.shards=%d; start all nodes with the same, a cluster that there is with its own"
+                    "node %s has mq.cluster.shards=%d and this node mq.cluster.shards=%d; start all nodes with the same value, and keep the original value for an existing cluster"
                             .formatted(other.get().nodeId(), other.get().shards(), self.shards()));
         }
         Optional<NodeInfo> member =
@@ -47,7 +47,7 @@ sealed interface FirstStep {
         if (member.isPresent()) {
             return self.hasData()
                     ? new Wait(
-                            "node %s belongs to a cluster already, and this node has messages of its own, which joining would replace; start it with an empty data directory"
+                            "node %s already belongs to a cluster, and joining would replace this node's own messages; start this node with an empty data directory"
                                     .formatted(member.get().nodeId()))
                     : new Join(member.get().cluster().orElseThrow());
         }
@@ -73,7 +73,7 @@ sealed interface FirstStep {
         return missing.isEmpty()
                 ? formAt(addresses.get(0), self)
                 : new Wait(
-                        "no node with a cluster has been found; to form a new one, all of mq.cluster.seeds have to be there, and %s %s missing"
+                        "no existing cluster was found; to form a new one, all of mq.cluster.seeds must be reachable, and %s %s missing"
                                 .formatted(String.join(", ", missing), missing.size() == 1 ? "is" : "are"));
     }
 
@@ -85,16 +85,16 @@ sealed interface FirstStep {
         int there = present.size() + unknown;
         if (there < size) {
             return new Wait(
-                    "no node with a cluster has been found; to form a new one, %d nodes have to be there (mq.cluster.size), and %d %s"
+                    "no existing cluster was found; to form a new one, %d nodes must be reachable (mq.cluster.size), and %d %s"
                             .formatted(size, there, there == 1 ? "is" : "are"));
         }
         if (there > size) {
             return new Wait(
-                    "no node with a cluster has been found, and with %d nodes there are more than form a new one (mq.cluster.size=%d); stop those beyond, and start them again when the cluster is there"
+                    "no existing cluster was found, and %d nodes are too many to form a new one (mq.cluster.size=%d); stop the extra nodes, and restart them after the cluster has formed"
                             .formatted(there, size));
         }
         if (unknown > 0) {
-            return new Wait("%d of the nodes have not said yet who they are".formatted(unknown));
+            return new Wait("%d of the nodes have not identified themselves yet".formatted(unknown));
         }
         return formAt(
                 present.stream()

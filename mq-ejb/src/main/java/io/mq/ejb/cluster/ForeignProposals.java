@@ -65,7 +65,7 @@ final class ForeignProposals implements Closeable {
         } catch (RejectedExecutionException e) {
             told.accept(ProposalOutcome.BUSY);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "What another node proposes is not understood; update the older node", e);
+            LOG.log(Level.WARNING, "Cannot decode a proposal from another node; upgrade the older node", e);
             told.accept(ProposalOutcome.ENDED);
         }
     }

@@ -42,7 +42,7 @@ final class LeadHandover {
                         if (failure != null) {
                             LOG.log(
                                     Level.INFO,
-                                    "Nobody has taken over shard {0} from this node, the others will elect one: {1}",
+                                    "Could not transfer leadership of shard {0}, so the other nodes will elect a leader: {1}",
                                     seat.shard(),
                                     failure.toString());
                         }
@@ -60,7 +60,7 @@ final class LeadHandover {
                     ? seat.membership().transfer(next.get())
                     : CompletableFuture.completedFuture(null);
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "Its log has ended, so that nothing is led here", e);
+            LOG.log(Level.DEBUG, "The Raft log is closed, so there is no leadership to transfer", e);
             return CompletableFuture.completedFuture(null);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

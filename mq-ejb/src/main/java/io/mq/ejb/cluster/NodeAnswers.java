@@ -99,7 +99,7 @@ final class NodeAnswers {
     private ShardSeat seat(String shard) throws IOException {
         ShardSeat seat = seats.get(shard);
         if (seat == null) {
-            throw new IOException("this node knows of no shard %s".formatted(shard));
+            throw new IOException("this node has no shard %s".formatted(shard));
         }
         return seat;
     }

@@ -56,7 +56,7 @@ public record NodeInfo(
 
     /** Returns the message explaining that this node's version is too old for the given feature level. */
     public String whyTooOld(int level) {
-        return "the cluster has feature level %d, and the mq of node '%s' knows levels up to %d; start the version there that the other nodes run"
+        return "the cluster has feature level %d, but node '%s' supports only levels up to %d; upgrade it to the version of mq that the other nodes run"
                 .formatted(level, nodeId(), knownLevel);
     }
 

@@ -204,7 +204,7 @@ sealed interface NodeRequest {
             case 13 -> new AskReport();
             case 14 -> new AskChecksums(in.readUTF());
             default ->
-                throw new IOException("requests of kind %d are not known here; update this node".formatted(kind));
+                throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }
 

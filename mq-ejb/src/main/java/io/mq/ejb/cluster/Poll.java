@@ -34,7 +34,7 @@ final class Poll {
             try {
                 answers.put(node, decoder.decode(answer.join()));
             } catch (CompletionException | IOException e) {
-                LOG.log(Level.DEBUG, "A node has not answered", e);
+                LOG.log(Level.DEBUG, "A node did not respond", e);
             }
         });
         return answers;

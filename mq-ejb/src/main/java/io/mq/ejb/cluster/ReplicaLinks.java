@@ -63,7 +63,7 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
     public CompletableFuture<byte[]> propose(String leader, byte[] proposal) {
         Peers current = peers.get();
         return current == null
-                ? CompletableFuture.failedFuture(new IOException("this node is not connected to the others yet"))
+                ? CompletableFuture.failedFuture(new IOException("this node is not connected to its cluster yet"))
                 : current.propose(ClusterIdentity.nodeOf(leader), proposal);
     }
 

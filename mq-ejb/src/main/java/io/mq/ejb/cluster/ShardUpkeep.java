@@ -39,12 +39,12 @@ final class ShardUpkeep {
     private static final Duration UNDER_WAY = Duration.ofMillis(100);
 
     private static final String LOG_HAS_ENDED =
-            "this node has left the others, because its log failed or they do not count it any more; restart it when its disk is well, or start it with an empty data directory";
+            "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy, or start it with an empty data directory";
 
-    private static final String COMES_BACK = "this node takes over what was published while it was away";
+    private static final String COMES_BACK = "this node is catching up on messages that were published while it was offline";
 
     private static final String STALLED =
-            "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this lasts";
+            "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
 
     private final ShardSeat seat;
     private final Peers peers;
@@ -200,10 +200,10 @@ final class ShardUpkeep {
         }
         Optional<String> why = seat.replica().whyToReopen();
         if (why.isEmpty() && now - votingNanos > VOTE_WITHIN.toNanos()) {
-            why = Optional.of("it votes from now on");
+            why = Optional.of("the replica has become a voter");
         }
         if (why.isPresent()) {
-            LOG.log(Level.INFO, "Opening the log of this replica of shard {0} again: {1}", shard(), why.get());
+            LOG.log(Level.INFO, "Reopening the Raft log of shard {0}: {1}", shard(), why.get());
             votingNanos = nanoClock.getAsLong();
             seat.replica().reopen();
         }
@@ -214,7 +214,7 @@ final class ShardUpkeep {
         for (NodeInfo member : members) {
             if (!member.nodeId().equals(self.nodeId())) {
                 var unused = peers.ask(member.nodeId(), request, ASK_TIMEOUT).exceptionally(e -> {
-                    LOG.log(Level.DEBUG, "Not added yet: {0}", e.getMessage());
+                    LOG.log(Level.DEBUG, "This replica has not been added yet: {0}", e.getMessage());
                     return null;
                 });
             }
@@ -229,10 +229,10 @@ final class ShardUpkeep {
         if (whyUnfit.isPresent()) {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
-            problem = "this node knows of no leader: fewer than a majority of %s are there, or they are voting"
+            problem = "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress"
                     .formatted(nodes(status));
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
-            problem = "this node takes over what its cluster has, before it becomes a member";
+            problem = "this node is fetching the cluster's data before it becomes a member";
         } else {
             isUpToDate = isUpToDate || seat.replica().isUpToDate();
             problem = isUpToDate ? "" : COMES_BACK;
@@ -305,7 +305,7 @@ final class ShardUpkeep {
                     .lags()
                     .forEach((peer, lag) -> lags.merge(ClusterIdentity.nodeOf(peer), lag, Long::max));
         } catch (IOException | RuntimeException e) {
-            LOG.log(Level.DEBUG, "No replica to ask", e);
+            LOG.log(Level.DEBUG, "The replica is not available", e);
         }
         return new ClusterFigures.Shard(
                 shard(),

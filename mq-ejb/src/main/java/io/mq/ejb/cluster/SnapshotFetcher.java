@@ -96,7 +96,7 @@ final class SnapshotFetcher {
             return position;
         } catch (IOException | RuntimeException e) {
             failed.incrementAndGet();
-            LOG.log(Level.WARNING, "The checkpoint of node {0} is not in place: {1}", nodeId, e.getMessage());
+            LOG.log(Level.WARNING, "Could not install the snapshot from node {0}: {1}", nodeId, e.getMessage());
             throw new CompletionException(e);
         }
     }
@@ -109,10 +109,10 @@ final class SnapshotFetcher {
     private LogPosition fetchNow(String nodeId, Replica replica) throws IOException {
         SnapshotOffer offer = SnapshotOffer.decode(ask(nodeId, new NodeRequest.OpenSnapshot(shard), OPEN_TIMEOUT));
         long bytes = offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum();
-        LOG.log(Level.INFO, "Fetching a checkpoint of {0} bytes from node {1}", bytes, nodeId);
+        LOG.log(Level.INFO, "Fetching a snapshot of {0} bytes from node {1}", bytes, nodeId);
         try {
             LogPosition position = install(nodeId, offer, replica);
-            LOG.log(Level.INFO, "The checkpoint of node {0} is in place; its log follows", nodeId);
+            LOG.log(Level.INFO, "Installed the snapshot from node {0}; catching up on the Raft log", nodeId);
             return position;
         } finally {
             var unused = peers.get()
@@ -134,7 +134,7 @@ final class SnapshotFetcher {
                 }
                 LOG.log(
                         Level.WARNING,
-                        "Part of a checkpoint arrived damaged and is fetched again: {0}",
+                        "Part of a snapshot arrived damaged and will be fetched again: {0}",
                         e.getMessage());
             }
         }
@@ -149,7 +149,7 @@ final class SnapshotFetcher {
                     new NodeRequest.ReadSnapshot(shard, offer.snapshot(), piece, at, REQUEST_BYTES),
                     READ_TIMEOUT);
             if (read.length == 0) {
-                throw new IOException("node %s sends nothing of %s"
+                throw new IOException("node %s sent no data for %s"
                         .formatted(nodeId, offer.pieces().get(piece).name()));
             }
             snapshot.append(piece, ByteBuffer.wrap(read));
@@ -183,7 +183,7 @@ final class SnapshotFetcher {
             return peers.get().ask(nodeId, request.encoded(), timeout).join();
         } catch (CompletionException e) {
             throw new IOException(
-                    "node %s has not sent its checkpoint: %s"
+                    "node %s did not send its snapshot: %s"
                             .formatted(nodeId, e.getCause().getMessage()),
                     e.getCause());
         }

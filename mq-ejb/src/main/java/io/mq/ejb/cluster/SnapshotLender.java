@@ -61,7 +61,7 @@ final class SnapshotLender implements Closeable {
     byte[] read(NodeRequest.ReadSnapshot request) throws IOException {
         Lent found = lent.get(request.snapshot());
         if (found == null) {
-            throw new IOException("snapshot %d is not lent any more; open another".formatted(request.snapshot()));
+            throw new IOException("snapshot %d is no longer open; open a new one".formatted(request.snapshot()));
         }
         found.usedNanos = nanoClock.getAsLong();
         if (request.piece() < 0 || request.piece() >= found.snapshot.pieces().size()) {
@@ -107,7 +107,7 @@ final class SnapshotLender implements Closeable {
                 found.snapshot.close();
             }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "Could not delete what was lent to another node", e);
+            LOG.log(Level.WARNING, "Could not delete a snapshot that was served to another node", e);
         }
     }
 

@@ -107,11 +107,11 @@ final class VoterKeeper {
     private void ask(NodeInfo leader, VoterChange change) {
         LOG.log(
                 Level.INFO,
-                "Asking node {0} that in shard {1} {2} vote and {3} observe",
+                "Asking node {0} to change the voters of shard {1}: promote {2}, demote {3}",
                 leader.nodeId(),
                 change.shard(),
-                change.promoted().orElse("nobody more"),
-                change.demoted().orElse("nobody more"));
+                change.promoted().orElse("none"),
+                change.demoted().orElse("none"));
         NodeRequest request = new NodeRequest.ChangeVoters(change.shard(), change.promoted(), change.demoted());
         Coordinator.ask(peers, leader, request, INTERVAL);
     }

@@ -1,15 +1,13 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.access.AccessEntry;
-import io.mq.core.access.AccessEntry.Key;
-import io.mq.core.access.AccessEntry.Type;
 import io.mq.core.state.AccessState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
 /** Stores the access control entries, such as users, tokens, rules and quotas. */
-final class AccessTable extends CheckpointTable<Key, AccessEntry> {
+final class AccessTable extends CheckpointTable<AccessEntry.Key, AccessEntry> {
 
     private static final int SINCE = 7;
 
@@ -21,7 +19,7 @@ final class AccessTable extends CheckpointTable<Key, AccessEntry> {
     }
 
     @Override
-    int schemaFor(Key key, AccessEntry entry) {
+    int schemaFor(AccessEntry.Key key, AccessEntry entry) {
         return entry.fieldBytes().length > NARROW_BYTES_MAX ? Schema.WIDE_COLUMNS : SINCE;
     }
 
@@ -31,14 +29,14 @@ final class AccessTable extends CheckpointTable<Key, AccessEntry> {
     }
 
     @Override
-    void putKey(Parameters parameters, Key key) throws SQLException {
+    void putKey(Parameters parameters, AccessEntry.Key key) throws SQLException {
         parameters.add(key.type().number()).add(key.name());
     }
 
     @Override
-    Map.Entry<Key, AccessEntry> read(Columns columns) throws SQLException {
+    Map.Entry<AccessEntry.Key, AccessEntry> read(Columns columns) throws SQLException {
         byte[] fields = columns.nextBytes();
-        Key key = new Key(Type.of(columns.nextInt()), columns.nextText());
+        AccessEntry.Key key = new AccessEntry.Key(AccessEntry.Type.of(columns.nextInt()), columns.nextText());
         return Map.entry(key, AccessEntry.read(key, fields));
     }
 }

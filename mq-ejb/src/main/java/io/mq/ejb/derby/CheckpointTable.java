@@ -168,7 +168,7 @@ abstract class CheckpointTable<K, V> {
             for (List<T> batch : batches(rows)) {
                 for (int count : execute(statement, batch, binder)) {
                     if (count == Statement.EXECUTE_FAILED) {
-                        throw new SQLException("one of a batch of rows was refused: " + sql);
+                        throw new SQLException("a row in a batch was rejected: " + sql);
                     }
                 }
             }

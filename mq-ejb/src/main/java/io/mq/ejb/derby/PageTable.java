@@ -21,6 +21,7 @@ final class PageTable extends CheckpointTable<PageKey, ByteBuffer> {
     }
 
     @Override
+    @SuppressWarnings("ByteBufferBackingArray") // Every page wraps a whole array.
     void putValue(Parameters parameters, ByteBuffer page) throws SQLException {
         parameters.add(page.array());
     }

@@ -1,7 +1,6 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.state.ProducerSequences;
-import io.mq.core.state.ProducerSequences.Key;
 import io.mq.core.state.ProducerSequences.StoredBatch;
 import io.mq.core.state.ProducerStates;
 import java.nio.ByteBuffer;
@@ -11,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Stores each idempotent producer's next sequence number and recent batches per partition. */
-final class ProducerSequenceTable extends CheckpointTable<Key, ProducerSequences> {
+final class ProducerSequenceTable extends CheckpointTable<ProducerSequences.Key, ProducerSequences> {
 
     private static final int BATCH_BYTES = 16;
 
@@ -29,14 +28,14 @@ final class ProducerSequenceTable extends CheckpointTable<Key, ProducerSequences
     }
 
     @Override
-    void putKey(Parameters parameters, Key key) throws SQLException {
+    void putKey(Parameters parameters, ProducerSequences.Key key) throws SQLException {
         parameters.add(key.producerId()).add(key.partition());
     }
 
     @Override
-    Map.Entry<Key, ProducerSequences> read(Columns columns) throws SQLException {
+    Map.Entry<ProducerSequences.Key, ProducerSequences> read(Columns columns) throws SQLException {
         ProducerSequences sequences = new ProducerSequences(columns.nextInt(), decode(columns.nextBytes()));
-        return Map.entry(new Key(columns.nextLong(), columns.nextPartition()), sequences);
+        return Map.entry(new ProducerSequences.Key(columns.nextLong(), columns.nextPartition()), sequences);
     }
 
     private static byte[] encode(List<StoredBatch> batches) {

@@ -39,7 +39,7 @@ final class Schema {
         if (present > VERSION) {
             throw new StartupException(
                     StartupFailure.NEWER_DATA_FORMAT,
-                    "the checkpoint store has schema %d, this mq knows up to %d; start the newer mq that wrote it"
+                    "the checkpoint store has schema %d, but this version of mq supports only up to %d; start the newer mq that wrote it"
                             .formatted(present, VERSION));
         }
         if (present >= newest) {

@@ -97,7 +97,7 @@ final class ChannelCalls {
     CompletableFuture<byte[]> call(Address to, byte[] request, Duration timeout) {
         if (request.length > REQUEST_BYTES_MAX) {
             return CompletableFuture.failedFuture(new IOException(
-                    "a request of %d bytes is too large; at most %d go".formatted(request.length, REQUEST_BYTES_MAX)));
+                    "a request of %d bytes is too large; the limit is %d".formatted(request.length, REQUEST_BYTES_MAX)));
         }
         return call(to, REQUEST, request, timeout);
     }
@@ -113,7 +113,7 @@ final class ChannelCalls {
     private CompletableFuture<byte[]> call(Address to, byte kind, byte[] request, Duration timeout) {
         if (pending.size() >= PENDING_MAX) {
             return CompletableFuture.failedFuture(
-                    new IOException("%d requests wait for answers already; ask later".formatted(PENDING_MAX)));
+                    new IOException("%d requests are already waiting for responses; retry later".formatted(PENDING_MAX)));
         }
         long number = numbers.incrementAndGet();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -126,12 +126,12 @@ final class ChannelCalls {
                 answer.completeExceptionally(gone());
             }
         } catch (Exception e) {
-            answer.completeExceptionally(new IOException("%s cannot be asked: %s".formatted(to, e.getMessage()), e));
+            answer.completeExceptionally(new IOException("cannot send a request to %s: %s".formatted(to, e.getMessage()), e));
         }
         return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new IOException("%s has not answered within %d ms".formatted(to, timeout.toMillis()))
+                                ? new IOException("%s did not respond within %d ms".formatted(to, timeout.toMillis()))
                                 : failure))
                 .whenComplete((bytes, failure) -> pending.remove(number));
     }
@@ -153,7 +153,7 @@ final class ChannelCalls {
     /** Handles an incoming message without blocking. Call this for every message on the channel. */
     void received(Message message) {
         if (!(message instanceof BytesMessage) || message.getLength() < HEADER_BYTES) {
-            LOG.log(Level.WARNING, "{0} sends what no node of mq sends; it is ignored", message.getSrc());
+            LOG.log(Level.WARNING, "Ignoring a message from {0} that does not follow the mq protocol", message.getSrc());
             return;
         }
         ByteBuffer framed = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
@@ -172,7 +172,7 @@ final class ChannelCalls {
         }
         Pending asked = pending.get(number);
         if (asked == null || !asked.to().equals(message.getSrc())) {
-            LOG.log(Level.DEBUG, "An answer of {0} comes late", message.getSrc());
+            LOG.log(Level.DEBUG, "A response from {0} arrived too late", message.getSrc());
         } else if (kind == ANSWER) {
             asked.answer().complete(content);
         } else {
@@ -186,17 +186,17 @@ final class ChannelCalls {
                 try {
                     byte[] answer = answerer.answer(from, request);
                     if (answer.length > ANSWER_BYTES_MAX) {
-                        throw new IOException("the answer of %d bytes is too large; at most %d go"
+                        throw new IOException("the response of %d bytes is too large; the limit is %d"
                                 .formatted(answer.length, ANSWER_BYTES_MAX));
                     }
                     reply(from, ANSWER, number, answer);
                 } catch (IOException | RuntimeException e) {
-                    LOG.log(Level.DEBUG, "A request of another node failed", e);
+                    LOG.log(Level.DEBUG, "A request from another node failed", e);
                     refuse(from, number, e.getMessage() == null ? e.toString() : e.getMessage());
                 }
             });
         } catch (RejectedExecutionException e) {
-            refuse(from, number, "the node has too much to answer");
+            refuse(from, number, "the node has too many pending requests");
         }
     }
 
@@ -208,7 +208,7 @@ final class ChannelCalls {
         try {
             send(to, kind, number, content);
         } catch (Exception e) {
-            LOG.log(Level.DEBUG, "{0} is not answered any more: {1}", to, e.getMessage());
+            LOG.log(Level.DEBUG, "Could not send a response to {0}: {1}", to, e.getMessage());
         }
     }
 
@@ -223,6 +223,6 @@ final class ChannelCalls {
     }
 
     private static IOException gone() {
-        return new IOException("the node is gone");
+        return new IOException("the node has become unreachable");
     }
 }

@@ -52,7 +52,7 @@ final class ChannelStack {
             if (config.stack().isPresent()) {
                 throw bad(
                         config.stack().get(),
-                        "is no stack that JGroups takes (%s); begin with server-config/jgroups/mq-tcp.xml"
+                        "is not a valid JGroups stack (%s); start from server-config/jgroups/mq-tcp.xml"
                                 .formatted(e.getMessage()),
                         e);
             }
@@ -89,7 +89,7 @@ final class ChannelStack {
         } catch (IOException e) {
             throw bad(
                     path,
-                    "cannot be read (%s); give a file in UTF-8 that is there and that the user who runs the node may read"
+                    "cannot be read (%s); specify an existing UTF-8 file that is readable by the user who runs the node"
                             .formatted(e.getClass().getSimpleName()),
                     e);
         }
@@ -123,7 +123,7 @@ final class ChannelStack {
         if (transport == null) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "mq.cluster.tls.keystore is given, but the stack in mq.cluster.stack has no TCP, which alone carries TLS; use TCP as its transport");
+                    "mq.cluster.tls.keystore is set, but the stack in mq.cluster.stack has no TCP, which TLS requires; use TCP as its transport");
         }
         if (certificates.stage().takesPlain()) {
             transport.setSocketFactory(new MixedSockets(certificates));

@@ -126,7 +126,7 @@ public final class JGroupsPeers implements Peers {
                     var unused = introduceTo(view);
                 });
             } catch (RejectedExecutionException e) {
-                LOG.log(Level.WARNING, "This node has too much to answer to say who it is", e);
+                LOG.log(Level.WARNING, "This node has too many pending requests to announce itself", e);
             }
         }
 
@@ -146,7 +146,7 @@ public final class JGroupsPeers implements Peers {
                             if (failure == null) {
                                 met(member, answer);
                             } else {
-                                LOG.log(Level.DEBUG, "{0} does not say who it is: {1}", member, failure);
+                                LOG.log(Level.DEBUG, "{0} did not identify itself: {1}", member, failure);
                             }
                             return null;
                         }))
@@ -165,7 +165,7 @@ public final class JGroupsPeers implements Peers {
                 handler.changed();
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "{0} says what this version does not understand; update the older node", member);
+            LOG.log(Level.WARNING, "{0} sent node information that this version does not understand; upgrade the older node", member);
         }
     }
 
@@ -192,7 +192,7 @@ public final class JGroupsPeers implements Peers {
 
     private void giveWay(NodeInfo other) {
         String reason =
-                "a node called '%s' is there already, at %s; give each node a --node-id of its own, or stop that one first"
+                "a node named '%s' is already running at %s; give each node a unique --node-id, or stop that node first"
                         .formatted(other.nodeId(), other.clusterAddress());
         if (refusal.compareAndSet(null, reason) && isConnected) {
             handler.refused(reason);
@@ -272,11 +272,11 @@ public final class JGroupsPeers implements Peers {
     public CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
         Address member = members().get(nodeId);
         if (member == null) {
-            return CompletableFuture.failedFuture(new IOException("node '%s' is not there".formatted(nodeId)));
+            return CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)));
         }
         if (member.equals(channel.getAddress())) {
             return ClusterThreads.call(
-                    answering, () -> handler.answer(request), () -> new IOException("the node has too much to answer"));
+                    answering, () -> handler.answer(request), () -> new IOException("the node has too many pending requests"));
         }
         return calls.call(member, framed(REQUEST, request), timeout);
     }
@@ -285,7 +285,7 @@ public final class JGroupsPeers implements Peers {
     public CompletableFuture<byte[]> propose(String nodeId, byte[] proposal) {
         Address member = members().getOrDefault(nodeId, lost.get(nodeId));
         return member == null
-                ? CompletableFuture.failedFuture(new IOException("node '%s' is not there".formatted(nodeId)))
+                ? CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)))
                 : calls.callInTurn(member, proposal, PROPOSAL_TIMEOUT);
     }
 

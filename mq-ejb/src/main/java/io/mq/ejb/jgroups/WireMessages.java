@@ -34,14 +34,14 @@ final class WireMessages extends MessageFactory {
         creators[Message.OBJ_MSG] = ReceivedObject::new;
         for (short unused : new short[] {Message.NIO_MSG, Message.COMPOSITE_MSG, Message.EARLYBATCH_MSG}) {
             creators[unused] = () -> {
-                throw new IllegalArgumentException("messages of type %d are not taken here".formatted(unused));
+                throw new IllegalArgumentException("messages of type %d are not accepted".formatted(unused));
             };
         }
     }
 
     private static void requireModest(int length) throws IOException {
         if (length > BYTES_MAX) {
-            throw new IOException("a message of %d bytes is not taken; at most %d are".formatted(length, BYTES_MAX));
+            throw new IOException("a message of %d bytes is not accepted; the limit is %d".formatted(length, BYTES_MAX));
         }
     }
 
@@ -64,8 +64,9 @@ final class WireMessages extends MessageFactory {
         }
 
         @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // JGroups defines this signature.
         public <T> T getObject(ClassLoader loader) {
-            throw new IllegalArgumentException("bytes are not taken for an object");
+            throw new IllegalArgumentException("bytes are not accepted as a serialized object");
         }
     }
 
@@ -87,8 +88,9 @@ final class WireMessages extends MessageFactory {
         }
 
         @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // JGroups defines this signature.
         public <T> T getObject(ClassLoader loader) {
-            throw new IllegalArgumentException("a fragment is not taken for an object");
+            throw new IllegalArgumentException("a fragment is not accepted as a serialized object");
         }
     }
 
@@ -111,7 +113,7 @@ final class WireMessages extends MessageFactory {
             }
             short kind = in.readShort();
             if (!KINDS.contains(kind)) {
-                throw new IOException("an object of kind %d is not taken; another node sends only its protocols' own"
+                throw new IOException("an object of kind %d is not accepted; nodes send only JGroups protocol objects"
                         .formatted(kind));
             }
             SizeStreamable content = ClassConfigurator.create(kind);

@@ -36,7 +36,7 @@ record JwtConfig(URI keys, String issuer, String audience, String userClaim, Str
         if (text.isEmpty()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "%s is missing: with %s it says which tokens of the single sign-on are for mq"
+                    "%s is missing: it is required with %s, to identify the tokens that are issued for mq"
                             .formatted(setting.key(), JwtSettings.KEYS.key()));
         }
         return text;

@@ -121,16 +121,16 @@ public final class JwtUsers implements OtherUsers, Closeable {
     private static BrokerException notSignedBy(SigningKeys keys, SignedJWT jwt) {
         return refused(
                 keys.candidates(jwt.getHeader()).isEmpty()
-                        ? "is signed by a key, or in a way, that its single sign-on does not have"
-                        : "has a signature that is not by its key");
+                        ? "is signed with a key or algorithm that the identity provider does not use"
+                        : "has an invalid signature");
     }
 
     private Identity identity(JWTClaimsSet claims) {
         if (!config.issuer().equals(claims.getIssuer())) {
-            throw refused("is not by the issuer that mq.access.jwt.issuer names");
+            throw refused("has an issuer that does not match mq.access.jwt.issuer");
         }
         if (!claims.getAudience().contains(config.audience())) {
-            throw refused("is for others than mq.access.jwt.audience names");
+            throw refused("has an audience that does not match mq.access.jwt.audience");
         }
         Instant now = clock.instant();
         Date notBefore = claims.getNotBeforeTime();
@@ -138,11 +138,11 @@ public final class JwtUsers implements OtherUsers, Closeable {
             throw refused("is not valid yet");
         }
         if (claims.getExpirationTime() == null) {
-            throw refused("has no end (claim exp)");
+            throw refused("has no expiry time (claim exp)");
         }
         Instant end = claims.getExpirationTime().toInstant().plus(CLOCKS_APART_MAX);
         if (!now.isBefore(end)) {
-            throw refused("has ended; sign in again for a new one");
+            throw refused("has expired; sign in again for a new one");
         }
         return Identity.ofName(user(claims), roles(claims), end);
     }
@@ -154,7 +154,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
         try {
             return Subject.requireValidName("user", name);
         } catch (BrokerException e) {
-            throw refused("names no user that there can be (claim %s)".formatted(config.userClaim()));
+            throw refused("has an invalid user name (claim %s)".formatted(config.userClaim()));
         }
     }
 
@@ -192,7 +192,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
     }
 
     private static BrokerException malformed() {
-        return refused("is neither one of mq's own nor a signed JWT");
+        return refused("is neither an mq token nor a signed JWT");
     }
 
     /** Creates an authentication error. The text must not reveal any of the token's content. */

@@ -104,7 +104,7 @@ final class ProviderKeys implements Closeable {
     /** Reloads the keys. Concurrent callers share one load. Fails with {@link Reason#BROKER_BUSY} if the load fails. */
     synchronized CompletableFuture<SigningKeys> reload() {
         if (waiting.size() >= WAITING_MAX) {
-            throw busy("%d calls already wait for the single sign-on's keys".formatted(WAITING_MAX));
+            throw busy("%d calls are already waiting for the identity provider's keys".formatted(WAITING_MAX));
         }
         if (waiting.isEmpty()) {
             thread.execute(this::reloadNow);
@@ -132,7 +132,7 @@ final class ProviderKeys implements Closeable {
             var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (KeySourceException | RuntimeException e) {
             BrokerException refusal =
-                    busy("the token's key is unknown, and the single sign-on's keys cannot be loaded");
+                    busy("the token's key is unknown, and the identity provider's keys cannot be loaded");
             takeWaiting().forEach(caller -> caller.completeExceptionally(refusal));
         }
     }
@@ -153,7 +153,7 @@ final class ProviderKeys implements Closeable {
             problems = List.of();
             return;
         }
-        String problem = "mq.access.jwt.keys: %s gives no JWK set (%s); the keys that were loaded last stay in use"
+        String problem = "mq.access.jwt.keys: cannot load a JWK set from %s (%s); the previously loaded keys stay in use"
                 .formatted(uri, failure.getMessage());
         if (problems.isEmpty()) {
             LOG.log(Level.WARNING, problem);

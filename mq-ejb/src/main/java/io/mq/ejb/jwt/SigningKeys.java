@@ -30,7 +30,7 @@ record SigningKeys(List<JWK> keys) {
     static SigningKeys of(JWKSet set) {
         return new SigningKeys(set.getKeys().stream()
                 .filter(key -> key.getKeyUse() == null || key.getKeyUse().equals(KeyUse.SIGNATURE))
-                .filter(key -> key instanceof ECKey || key instanceof RSAKey rsa && rsa.size() >= RSA_BITS_MIN)
+                .filter(key -> key instanceof ECKey || (key instanceof RSAKey rsa && rsa.size() >= RSA_BITS_MIN))
                 .toList());
     }
 

@@ -31,7 +31,7 @@ public final class EngineLinks {
         try {
             node.server()
                     .getServerRpc()
-                    .handleException(RaftPeerId.valueOf(peerId), new IOException("the node is there again"), true);
+                    .handleException(RaftPeerId.valueOf(peerId), new IOException("the node is reachable again"), true);
         } finally {
             var unused = Thread.interrupted();
         }

@@ -85,7 +85,7 @@ final class EntryContents implements StateMachine.DataApi {
 
     private IOException missing(long index) {
         return index < first
-                ? new IOException("the log has forgotten entry " + index)
+                ? new IOException("the Raft log has purged entry " + index)
                 : new DamagedLogException("%s: the payload of entry %d is damaged or missing; %s"
                         .formatted(payloads.directory(), index, LogFiles.ADVICE));
     }

@@ -285,7 +285,7 @@ final class LargeEntries implements LargeContents {
         }
         int offset = piece(withPiece).getLogEntryProtoSerializedSize();
         if (offset > unfinished.bytes) {
-            throw new IOException("a piece of entry %d is missing: %d bytes have come before the one at %d"
+            throw new IOException("a chunk of entry %d is missing: %d bytes were received before the chunk at %d"
                     .formatted(withPiece.getIndex(), unfinished.bytes, offset));
         }
         if (offset < unfinished.bytes) {
@@ -306,7 +306,7 @@ final class LargeEntries implements LargeContents {
 
     private void finishUnfinished(LogEntryProto lastPiece) throws IOException {
         if (!unfinished.standIn().equals(lastPiece.getStateMachineLogEntry().getLogData())) {
-            throw new IOException("entry %d has come damaged from the leader".formatted(lastPiece.getIndex()));
+            throw new IOException("entry %d arrived damaged from the leader".formatted(lastPiece.getIndex()));
         }
         unfinished.finish(lastPiece.getIndex());
         unfinished = null;
@@ -353,6 +353,7 @@ final class LargeEntries implements LargeContents {
      * @param first the first index in the log
      * @param last the last index in the log
      */
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The map is a ConcurrentHashMap.
     synchronized void forget(long first, long last) throws IOException {
         for (Map.Entry<Path, Long> each : lastIndexes.entrySet()) {
             Path file = each.getKey();

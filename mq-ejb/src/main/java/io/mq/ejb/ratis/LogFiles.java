@@ -33,7 +33,7 @@ final class LogFiles {
 
     private static final Logger LOG = System.getLogger(LogFiles.class.getName());
 
-    static final String ADVICE = "start the node with an empty data directory while a majority of the others is there";
+    static final String ADVICE = "start the node with an empty data directory while a majority of the other nodes is running";
 
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)(?:\\..*)?");
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
@@ -139,7 +139,7 @@ final class LogFiles {
             throw damaged(
                     first,
                     0,
-                    "the log goes on at entry %d, but the checkpoint holds only the entries before %d"
+                    "the Raft log continues at entry %d, but the checkpoint holds only the entries before %d"
                             .formatted(first.first, index + 1));
         }
         for (int i = start; i < segments.size(); i++) {
@@ -193,7 +193,7 @@ final class LogFiles {
     private void requireVote(Path file) throws IOException {
         if (disk.exists(file) && disk.size(file) == 0) {
             throw new DamagedLogException(
-                    "%s is empty, so this node does not know any more what it has voted: its disk was full, or failed; %s"
+                    "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
                             .formatted(file, ADVICE));
         }
     }
@@ -220,7 +220,7 @@ final class LogFiles {
                 }
                 LOG.log(
                         Level.WARNING,
-                        "{0}@{1}: entry {2} was torn by a power cut before it was acknowledged, and is cut off",
+                        "{0}@{1}: truncating entry {2}, which was torn by a power failure before it was acknowledged",
                         segment.file,
                         Integer.toString(position),
                         Long.toString(index));
@@ -239,7 +239,7 @@ final class LogFiles {
      */
     private static void requireNothingBehindTheHeader(Segment segment, SegmentFrames frames) throws IOException {
         if (!frames.isEndAt(frames.first())) {
-            throw damaged(segment, 0, "the header is not one");
+            throw damaged(segment, 0, "the header is invalid");
         }
     }
 

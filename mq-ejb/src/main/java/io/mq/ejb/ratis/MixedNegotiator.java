@@ -39,7 +39,7 @@ final class MixedNegotiator implements ProtocolNegotiator {
             tls = InternalProtocolNegotiators.serverTls(
                     GrpcSslContexts.configure(server, SslProvider.JDK).build());
         } catch (SSLException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 

@@ -16,6 +16,8 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 /**
  * The outcome of a Raft proposal. Every value except {@link #COMMITTED} and {@link #UNKNOWN} guarantees that the
  * proposal was not committed and never will be.
+ *
+ * <p>Nodes exchange the ordinals, so new constants must be added at the end.
  */
 public enum ProposalOutcome {
     COMMITTED,
@@ -74,24 +76,24 @@ public enum ProposalOutcome {
     BrokerException refusal(Throwable cause) {
         return switch (this) {
             case NOT_LEADING ->
-                caused(Reason.NOT_LEADER, "this node does not lead the shard, %s".formatted(leader(cause)), cause)
+                caused(Reason.NOT_LEADER, "this node does not lead the shard; %s".formatted(leader(cause)), cause)
                         .retryAfter(RETRY);
             case NOT_READY ->
-                caused(Reason.NOT_LEADER, "the shard's leader has just begun, or is handing over; wait", cause)
+                caused(Reason.NOT_LEADER, "the shard's leader was just elected, or is transferring leadership; retry shortly", cause)
                         .retryAfter(RETRY);
             case BUSY ->
-                caused(Reason.BROKER_BUSY, "too much waits to be replicated; send less at a time or wait", cause)
+                caused(Reason.BROKER_BUSY, "too much data is waiting to be replicated; send less at a time or retry later", cause)
                         .retryAfter(RETRY);
             case DISK_FULL ->
                 caused(
                                 Reason.DISK_FULL,
-                                "the disk of the node that leads the shard is full; delete topics or messages, or add room",
+                                "the disk of the shard's leader is full; delete topics or messages, or add disk space",
                                 cause)
                         .retryAfter(RETRY);
             default ->
                 caused(
                         Reason.JOURNAL_FAILED,
-                        "the node that leads, or this one, takes no part in the shard any more%s; use another"
+                        "the leader or this node no longer participates in the shard%s; use another node"
                                 .formatted(cause == null ? "" : " (" + cause + ")"),
                         cause);
         };
@@ -103,12 +105,13 @@ public enum ProposalOutcome {
 
     private static String leader(Throwable cause) {
         if (cause instanceof NotLeaderException notLeader && notLeader.getSuggestedLeader() != null) {
-            return "node '%s' does; send it there"
+            return "send the request to the leader, node '%s'"
                     .formatted(notLeader.getSuggestedLeader().getId());
         }
-        return "none is known at the moment; wait for the election";
+        return "no leader is known at the moment, so wait for the election";
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the released wire format.
     public byte[] encoded() {
         return new byte[] {(byte) ordinal()};
     }
@@ -117,7 +120,7 @@ public enum ProposalOutcome {
     static ProposalOutcome decode(byte[] bytes) throws IOException {
         if (bytes.length != 1 || bytes[0] < 0 || bytes[0] >= values().length) {
             throw new IOException(
-                    "what has become of a proposal is told in a way that is not known here; update this node");
+                    "the leader reported an unrecognized proposal outcome; upgrade this node");
         }
         return values()[bytes[0]];
     }

@@ -27,7 +27,7 @@ final class Proposed extends AppendedMessage {
     /** @param cause null if another node reported the outcome */
     void end(ProposalOutcome outcome, Throwable cause) {
         if (outcome == ProposalOutcome.UNKNOWN) {
-            proposal.doubt(cause == null ? new IOException("the node that leads cannot say") : cause);
+            proposal.doubt(cause == null ? new IOException("the leader does not know the outcome") : cause);
         } else if (outcome != ProposalOutcome.COMMITTED) {
             proposal.refuse(outcome.refusal(cause));
         }

@@ -176,7 +176,7 @@ final class RatisLog implements RaftLog {
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
                     .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
         } catch (IOException | IllegalStateException e) {
-            LOG.log(Level.DEBUG, "The log is not open", e);
+            LOG.log(Level.DEBUG, "The Raft log is not open", e);
         }
     }
 
@@ -216,7 +216,7 @@ final class RatisLog implements RaftLog {
         try {
             division = node.server().getDivision(node.group(shard));
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The log was closed before", e);
+            LOG.log(Level.DEBUG, "The Raft log was already closed", e);
             return;
         }
         division.close();

@@ -160,7 +160,7 @@ public final class RatisNode implements Closeable {
         try {
             new HostAndPort(config.host(), config.port()).requireFree();
         } catch (IOException e) {
-            throw new IOException("the log's port, %s: %s".formatted(config.address(), e.getMessage()), e);
+            throw new IOException("the Raft port, %s: %s".formatted(config.address(), e.getMessage()), e);
         }
     }
 
@@ -170,7 +170,7 @@ public final class RatisNode implements Closeable {
                 .map(log -> log.getValue().opening())
                 .findFirst()
                 .orElseThrow(
-                        () -> new IllegalStateException("%s has a log on this node but is not known".formatted(group)));
+                        () -> new IllegalStateException("this node has a Raft log for the unknown group %s".formatted(group)));
     }
 
     /** Derives the Raft group id from the cluster id and the shard, so that two clusters never share a group. */

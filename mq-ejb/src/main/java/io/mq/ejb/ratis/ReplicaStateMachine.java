@@ -435,7 +435,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         isOutvoted = !isAll && !isClosing;
         around.events.changed();
         if (isAll && !isClosing) {
-            around.replica.fail(new IOException("the engine has given up the shard's log; its messages say why"));
+            around.replica.fail(new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
         }
     }
 
@@ -458,7 +458,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
         if (logged != null && !logged.equals(installed)) {
-            appendsHaveEnded(new IOException("the leader's checkpoint has replaced its entry " + logged));
+            appendsHaveEnded(new IOException("the leader's snapshot has replaced entry " + logged));
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);

@@ -52,7 +52,7 @@ final class SentProposals {
         isSuspended = true;
         sent.keySet()
                 .forEach(call -> end(
-                        call, ProposalOutcome.UNKNOWN, new IOException("this node takes over another's checkpoint")));
+                        call, ProposalOutcome.UNKNOWN, new IOException("this node is installing a snapshot from another node")));
     }
 
     void resume() {
@@ -90,7 +90,7 @@ final class SentProposals {
     void leads(String leader) {
         sent.forEach((call, each) -> {
             if (!each.leader().equals(leader)) {
-                end(call, ProposalOutcome.UNKNOWN, new IOException("another node leads now"));
+                end(call, ProposalOutcome.UNKNOWN, new IOException("the leader has changed"));
             }
         });
     }

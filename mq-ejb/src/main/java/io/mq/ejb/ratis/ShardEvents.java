@@ -16,7 +16,7 @@ public interface ShardEvents {
 
         @Override
         public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica replica) {
-            return CompletableFuture.failedFuture(new UnsupportedOperationException("nobody fetches snapshots here"));
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("this replica cannot fetch snapshots"));
         }
     };
 

@@ -77,7 +77,7 @@ public final class ShardMembership {
         }
         if (demoted.isPresent() && demoted.equals(status.leader())) {
             return CompletableFuture.failedFuture(
-                    new IOException("'%s' leads shard %s and has to vote".formatted(demoted.get(), replica.shard())));
+                    new IOException("'%s' leads shard %s and must remain a voter".formatted(demoted.get(), replica.shard())));
         }
         return change(roles -> {
             promoted.ifPresent(peer -> Roles.move(peer, roles.observers, roles.voters));
@@ -156,7 +156,7 @@ public final class ShardMembership {
         }
         return lag <= ShardReplica.LAG_ENTRIES_MAX
                 ? Optional.empty()
-                : Optional.of("'%s' has yet to take over %d entries of shard %s; wait until it has caught up"
+                : Optional.of("'%s' is %d entries behind in shard %s; wait until it has caught up"
                         .formatted(peerId, lag, replica.shard()));
     }
 

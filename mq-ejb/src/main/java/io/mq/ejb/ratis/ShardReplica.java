@@ -85,13 +85,13 @@ public final class ShardReplica {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
         Optional<Throwable> appendsEnded = stateMachine.appendsEnded();
         if (stateMachine.isOutvoted()) {
-            return Optional.of("it does not vote, as others say");
+            return Optional.of("other replicas report that this replica is not a voter");
         } else if (appendsEnded.isPresent()) {
-            return Optional.of("the engine appends nothing more to it since %s".formatted(appendsEnded.get()));
+            return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
         } else if (stateMachine.takeover().isAbandoned()) {
-            return Optional.of("no leader asks for the checkpoint that it has taken over");
+            return Optional.of("no leader has asked for the result of the snapshot installation");
         } else if (isObserverByNameOnly()) {
-            return Optional.of("it observes from now on");
+            return Optional.of("the replica has become an observer");
         }
         return Optional.empty();
     }
@@ -173,7 +173,7 @@ public final class ShardReplica {
 
     private void require(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
-            throw new IOException("the log of shard %s cannot be opened".formatted(shard), reply.getException());
+            throw new IOException("the Raft log of shard %s cannot be opened".formatted(shard), reply.getException());
         }
     }
 
@@ -254,7 +254,7 @@ public final class ShardReplica {
         try {
             return division.getRaftLog().getLastEntryTermIndex();
         } catch (IllegalStateException e) {
-            throw new IOException("the log of shard %s is closed on this node".formatted(shard), e);
+            throw new IOException("the Raft log of shard %s is closed on this node".formatted(shard), e);
         }
     }
 

@@ -46,7 +46,7 @@ final class TermHistory {
                                 history.terms.put(Long.parseLong((String) index), Long.parseLong((String) term)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(
-                        "%s is damaged; start the node with an empty data directory while the others are there"
+                        "%s is damaged; start the node with an empty data directory while the other nodes are running"
                                 .formatted(file),
                         e);
             }
@@ -61,7 +61,7 @@ final class TermHistory {
      */
     void note(long term, long index) throws IOException {
         Map.Entry<Long, Long> last = terms.lastEntry();
-        if (last == null || last.getKey() < index && last.getValue() != term) {
+        if (last == null || (last.getKey() < index && last.getValue() != term)) {
             terms.put(index, term);
             if (terms.size() > TERMS_MAX) {
                 terms.pollFirstEntry();

@@ -198,7 +198,7 @@ public final class AppendsInTurn {
             checking.unlock();
         }
         if (!dropped.isEmpty()) {
-            IOException why = new IOException("a checkpoint was taken over meanwhile");
+            IOException why = new IOException("a snapshot was installed in the meantime");
             dropped.forEach(each -> each.reply.completeExceptionally(why));
             onAppendsEnded.accept(why);
         }
@@ -293,10 +293,10 @@ public final class AppendsInTurn {
     }
 
     /** Removes a finished append, and returns whether other appends are waiting. */
+    @SuppressWarnings("ReferenceEquality") // equals() would compare every byte of the requests.
     private boolean remove(Append finished) {
         checking.lock();
         try {
-            // Compare by identity, because equals() would compare every byte of the requests.
             accepted.removeIf(each -> each == finished);
             appendFinished.signalAll();
             return !waiting.isEmpty();

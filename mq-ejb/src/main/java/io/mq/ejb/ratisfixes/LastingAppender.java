@@ -207,7 +207,7 @@ final class LastingAppender extends GrpcLogAppender {
                 if (!isRunning()) {
                     return;
                 }
-                LOG.log(Level.INFO, "Sending the log to {0} failed and goes on: {1}", getFollowerId(), e);
+                LOG.log(Level.INFO, "Replication to {0} failed and will be retried: {1}", getFollowerId(), e);
                 if (failures == FAILURES_MAX) {
                     getLeaderState().restart(this);
                     return;
@@ -222,7 +222,7 @@ final class LastingAppender extends GrpcLogAppender {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while sending the log paused");
+            throw new InterruptedIOException("interrupted while replication was paused");
         }
     }
 }

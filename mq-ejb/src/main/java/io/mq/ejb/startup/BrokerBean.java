@@ -143,7 +143,7 @@ public class BrokerBean {
         if (isSigningIn && cluster.isPresent() && tls.forNodes().isEmpty()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "%s=%s needs certificates for the nodes of a cluster: give each one by %s, or make them by 'mq secure'"
+                    "%s=%s needs certificates for the nodes of a cluster: set %s on each node, or create them with 'mq secure'"
                             .formatted(
                                     AccessSettings.SIGN_IN.key(),
                                     configuration
@@ -188,7 +188,7 @@ public class BrokerBean {
         } catch (IOException e) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "cannot write the audit in %s: %s; make room there, or set %s=0"
+                    "cannot write the audit log in %s: %s; free disk space there, or set %s=0"
                             .formatted(directory, e.getMessage(), AccessSettings.AUDIT_BYTES.key()),
                     e);
         }
@@ -259,7 +259,7 @@ public class BrokerBean {
         try {
             part.close();
         } catch (Exception e) {
-            LOG.log(Level.ERROR, "The broker did not close properly; the next start recovers", e);
+            LOG.log(Level.ERROR, "The broker did not close properly; it will recover at the next start", e);
         }
     }
 }

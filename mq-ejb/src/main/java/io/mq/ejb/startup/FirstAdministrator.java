@@ -84,7 +84,7 @@ final class FirstAdministrator {
         if (value == null || value.isBlank()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "%s has no %s; make it anew by 'mq secure --new-administrator'".formatted(file, key),
+                    "%s has no %s; recreate it with 'mq secure --new-administrator'".formatted(file, key),
                     null);
         }
         return value;
@@ -100,7 +100,7 @@ final class FirstAdministrator {
                 .user(user.name())
                 .filter(present -> present.origin().equals(user.origin()))
                 .isPresent();
-        var whenKept = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
+        var unused = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
                 .thenRun(this::delete)
                 .exceptionally(failure -> tryAgain(failure, this::admit));
     }
@@ -135,7 +135,7 @@ final class FirstAdministrator {
             Files.deleteIfExists(file);
             LOG.log(Level.INFO, "''{0}'' is an administrator", user.name());
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "Cannot delete {0}, which has been dealt with: {1}", file, e.getMessage());
+            LOG.log(Level.WARNING, "Cannot delete {0}, which is no longer needed: {1}", file, e.getMessage());
         }
     }
 
@@ -143,7 +143,7 @@ final class FirstAdministrator {
         Throwable cause = Failures.cause(failure);
         boolean isStopping = cause instanceof BrokerException refusal && refusal.reason() == Reason.SHUTTING_DOWN;
         if (!isStopping) {
-            LOG.log(Level.INFO, "''{0}'' is no administrator yet: {1}", user.name(), cause.getMessage());
+            LOG.log(Level.INFO, "''{0}'' is not an administrator yet: {1}", user.name(), cause.getMessage());
             later.execute(attempt);
         }
         return null;

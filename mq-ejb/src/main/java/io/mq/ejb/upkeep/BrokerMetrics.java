@@ -41,28 +41,28 @@ public final class BrokerMetrics implements BrokerListener {
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     private final Histogram publishSeconds =
-            histogram("mq_publish", "From a message's arrival at the broker to its acknowledgement.", FORCE_SECONDS);
+            histogram("mq_publish", "Time from a message's arrival at the broker to its acknowledgement.", FORCE_SECONDS);
 
     private final Histogram deliverySeconds =
-            histogram("mq_delivery", "Age of the oldest message handed to a subscriber at a time.", DELIVERY_SECONDS);
+            histogram("mq_delivery", "Age of the oldest message in each delivery to a consumer.", DELIVERY_SECONDS);
 
     private final Histogram forceSeconds = histogram(
-            "mq_journal_force", "How long the disk took to make a round of the journal durable.", FORCE_SECONDS);
+            "mq_journal_force", "Fsync time of one group commit of the journal.", FORCE_SECONDS);
 
     private final Histogram commitSeconds = histogram(
             "mq_journal_commit",
-            "From the proposal of an entry by this node until a majority of its cluster has it on disk.",
+            "Time from this node's proposal of a Raft entry until a majority has it on disk.",
             FORCE_SECONDS);
 
     private final Histogram checkpointSeconds =
-            histogram("mq_checkpoint", "How long a checkpoint took.", CHECKPOINT_SECONDS);
+            histogram("mq_checkpoint", "Duration of a checkpoint.", CHECKPOINT_SECONDS);
 
     private final Counter journalCommands = counter("mq_journal_commands", "Commands made durable.");
 
     private final Counter journalBytes = counter("mq_journal_bytes", "Bytes written to the journal.");
 
     private final Counter placedBytes = counter(
-            "mq_journal_placed_bytes", "Bytes of large batches forced into their segments instead of the journal.");
+            "mq_journal_placed_bytes", "Bytes of large batches fsynced directly to their segments instead of the journal.");
 
     public BrokerMetrics() {
         JvmMetrics.builder().register(registry);
@@ -95,17 +95,17 @@ public final class BrokerMetrics implements BrokerListener {
         tls.forClients().ifPresent(shown -> {
             timestamp(
                     "mq_certificate_expiry_timestamp_seconds",
-                    "When the certificate that clients see expires.",
+                    "Expiry time of the server certificate.",
                     shown::end);
             timestamp(
                     "mq_certificate_renewal_due_timestamp_seconds",
-                    "When the certificate that clients see is due for renewal.",
+                    "Time at which the server certificate is due for renewal.",
                     shown::renewalDue);
         });
         tls.forNodes()
                 .ifPresent(shown -> timestamp(
                         "mq_cluster_certificate_renewal_due_timestamp_seconds",
-                        "When the certificate that other nodes see is due for renewal.",
+                        "Time at which this node's cluster certificate is due for renewal.",
                         shown::renewalDue));
     }
 
@@ -113,18 +113,18 @@ public final class BrokerMetrics implements BrokerListener {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(gauge -> gauge.call(time.get().getEpochSecond()))
+                .callback(gauge -> gauge.call((double) time.get().getEpochSecond()))
                 .register(registry);
     }
 
     /** Registers the authentication, authorization and per-user traffic metrics. */
     public void addSignInsOf(Sessions sessions) {
         SignInFigures figures = sessions.figures();
-        counter("mq_anonymous_calls", "Calls without credentials where those are optional.", figures::anonymousCalls);
-        counter("mq_failed_sign_ins", "Calls with credentials that were not taken.", figures::failures);
-        counter("mq_refused_operations", "Operations that no rule allowed.", figures::refusals);
-        perUser("mq_user_published_bytes", "What a user has sent to this node.", sessions, Account::published);
-        perUser("mq_user_consumed_bytes", "What a user has read from this node.", sessions, Account::consumed);
+        counter("mq_anonymous_calls", "Calls without credentials while sign-in is optional.", figures::anonymousCalls);
+        counter("mq_failed_sign_ins", "Calls whose credentials were rejected.", figures::failures);
+        counter("mq_refused_operations", "Operations denied by access control.", figures::refusals);
+        perUser("mq_user_published_bytes", "Bytes that a user has published to this node.", sessions, Account::published);
+        perUser("mq_user_consumed_bytes", "Bytes that a user has read from this node.", sessions, Account::consumed);
     }
 
     private void perUser(String name, String help, Sessions sessions, Function<Account, Usage> usage) {

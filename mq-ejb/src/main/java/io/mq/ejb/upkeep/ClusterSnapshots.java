@@ -19,53 +19,53 @@ final class ClusterSnapshots {
     static void add(ClusterFigures cluster, List<MetricSnapshot> all) {
         List<Shard> shards = cluster.shards();
         all.add(StatusCollector.gauge(
-                "mq_cluster_nodes", "Nodes that are there, this one included.", cluster.presentNodes()));
+                "mq_cluster_nodes", "Reachable nodes, including this node.", cluster.presentNodes()));
         cluster.certificateEnd()
                 .ifPresent(end -> all.add(StatusCollector.gauge(
                         "mq_cluster_certificate_expiry_timestamp_seconds",
-                        "When the certificate expires by which the other nodes know this one, in seconds since 1970.",
-                        end.getEpochSecond())));
+                        "Expiry time of this node's cluster certificate, in seconds since 1970.",
+                        (double) end.getEpochSecond())));
         all.add(gauge(
-                "mq_shard_leader", "1 where this node leads.", shards, shard -> shard.role() == Role.LEADER ? 1 : 0));
+                "mq_shard_leader", "1 if this node leads the shard.", shards, shard -> shard.role() == Role.LEADER ? 1 : 0));
         all.add(roles(shards));
-        all.add(gauge("mq_shard_term", "The term of this node's replica.", shards, Shard::term));
+        all.add(gauge("mq_shard_term", "The Raft term of this node's replica.", shards, Shard::term));
         all.add(lags(shards));
         all.add(gauge(
                 "mq_shard_checksum_confirmed_index",
-                "Up to where a majority has applied the same as this replica.",
+                "The last Raft index at which this replica's checksum matched a majority.",
                 shards,
                 Shard::confirmedIndex));
         all.add(gauge(
                 "mq_shard_checksum_mismatch_index",
-                "Where this replica differs from another and no majority agrees with it; 0 if it does not.",
+                "The Raft index at which this replica differs from another and no majority agrees with it; 0 if there is none.",
                 shards,
                 Shard::mismatchIndex));
-        all.add(counter("mq_shard_elections", "Terms that have begun.", shards, Shard::elections));
+        all.add(counter("mq_shard_elections", "New Raft terms, from elections and leadership transfers.", shards, Shard::elections));
         all.add(counter(
                 "mq_shard_snapshots_received",
-                "Checkpoints taken over from other nodes.",
+                "Snapshots fetched from other nodes.",
                 shards,
                 Shard::snapshotsReceived));
         all.add(counter(
                 "mq_shard_snapshots_failed",
-                "Checkpoints of other nodes that could not be taken over.",
+                "Failed snapshot fetches.",
                 shards,
                 Shard::snapshotsFailed));
         all.add(counter(
                 "mq_shard_snapshot_received_bytes",
-                "Of checkpoints taken over from other nodes.",
+                "Bytes of snapshots fetched from other nodes.",
                 shards,
                 Shard::snapshotBytesReceived));
         all.add(counter(
                 "mq_shard_snapshot_sent_bytes",
-                "Of checkpoints lent to other nodes.",
+                "Bytes of snapshots sent to other nodes.",
                 shards,
                 Shard::snapshotBytesSent));
     }
 
     private static GaugeSnapshot roles(List<Shard> shards) {
         GaugeSnapshot.Builder roles =
-                GaugeSnapshot.builder().name("mq_shard_role").help("1 for what this node's replica is.");
+                GaugeSnapshot.builder().name("mq_shard_role").help("1 for the current role of this node's replica.");
         for (Shard shard : shards) {
             for (Role role : Role.values()) {
                 Labels labels =
@@ -79,7 +79,7 @@ final class ClusterSnapshots {
     private static GaugeSnapshot lags(List<Shard> shards) {
         GaugeSnapshot.Builder lags = GaugeSnapshot.builder()
                 .name("mq_shard_lag_entries")
-                .help("Entries of the log that a follower is not known to have, where this node leads.");
+                .help("Raft log entries that a follower is not known to have. Reported by the leader.");
         for (Shard shard : shards) {
             shard.lagEntries()
                     .forEach((node, lag) -> lags.dataPoint(
@@ -96,7 +96,7 @@ final class ClusterSnapshots {
     }
 
     private static CounterSnapshot counter(String name, String help, List<Shard> shards, ToLongFunction<Shard> value) {
-        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Since the node's start.");
+        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
         shards.forEach(shard -> counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                 .labels(labelsOf(shard))
                 .value((double) value.applyAsLong(shard))

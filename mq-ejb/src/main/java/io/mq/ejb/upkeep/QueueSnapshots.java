@@ -14,12 +14,12 @@ final class QueueSnapshots {
     private final GaugeSnapshot.Builder oldest =
             gauge("mq_queue_oldest_age_seconds", "Age of the oldest message that is neither done nor dead.");
     private final GaugeSnapshot.Builder bytes =
-            gauge("mq_queue_state_bytes", "What a queue group's state takes of the heap.");
+            gauge("mq_queue_state_bytes", "Heap used by a queue group's state.");
     private final GaugeSnapshot.Builder paused =
-            gauge("mq_queue_paused_partitions", "Partitions that hand out nothing new; the group's problems say why.");
+            gauge("mq_queue_paused_partitions", "Paused partitions. The group's problems give the cause.");
     private final CounterSnapshot.Builder ended = CounterSnapshot.builder()
             .name("mq_queue_ended_messages")
-            .help("Messages that have left a queue group since its beginning, by how.");
+            .help("Messages that have left a queue group since it was created, by final state.");
 
     private static GaugeSnapshot.Builder gauge(String name, String help) {
         return GaugeSnapshot.builder().name(name).help(help);

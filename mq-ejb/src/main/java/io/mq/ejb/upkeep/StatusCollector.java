@@ -54,47 +54,47 @@ final class StatusCollector implements MultiCollector {
         BrokerStatus status = broker.status();
         all.add(InfoSnapshot.builder()
                 .name("mq_node")
-                .help("Which node this is.")
+                .help("The node's id and version.")
                 .dataPoint(InfoSnapshot.InfoDataPointSnapshot.builder()
                         .labels(Labels.of("node", status.nodeId(), "version", status.version()))
                         .build())
                 .build());
         all.add(gauge(
                 "mq_ready",
-                "1 while messages are taken and delivered.",
+                "1 while the node accepts and delivers messages.",
                 status.health().isReady() ? 1 : 0));
         all.add(gauge(
                 "mq_feature_level",
-                "What is written can be read by versions that know this level.",
+                "The active feature level. Any version that supports it can read the node's data.",
                 status.featureLevel()));
-        all.add(gauge("mq_producers", "Producers with a number that are remembered.", status.producers()));
+        all.add(gauge("mq_producers", "Idempotent producers that the node tracks.", status.producers()));
         all.add(gauge("mq_subscriptions", "Open subscriptions.", status.subscriptions()));
-        all.add(gauge("mq_disk_usable_bytes", "Bytes that may still be written.", (double) status.usableDiskBytes()));
-        all.add(gauge("mq_disk_full", "1 while publishing is refused for want of disk.", status.isDiskFull() ? 1 : 0));
+        all.add(gauge("mq_disk_usable_bytes", "Usable disk space.", (double) status.usableDiskBytes()));
+        all.add(gauge("mq_disk_full", "1 while publishing is refused for lack of disk space.", status.isDiskFull() ? 1 : 0));
         all.add(gauge(
                 "mq_checkpoint_age_seconds",
-                "Time since the last checkpoint was complete.",
+                "Time since the last checkpoint completed.",
                 status.checkpointAge().toMillis() / 1000.0));
         all.add(gauge("mq_journal_replayable_bytes", "Journal bytes that a restart would have to replay now.", (double)
                 status.replayableJournalBytes()));
-        all.add(gauge("mq_damages", "Places where stored bytes were found damaged.", status.damages()));
+        all.add(gauge("mq_damages", "Locations where stored data was found to be corrupt.", status.damages()));
         EncryptionStatus encryption = status.encryption();
         all.add(gauge(
                 "mq_encryption_active",
-                "1 while all that is published is encrypted where it is stored.",
+                "1 while all newly published messages are encrypted at rest.",
                 encryption.isComplete() ? 1 : 0));
         OptionalLong plainBytes = encryption.plainBytes();
         all.add(gauge(
                 "mq_encryption_plain_bytes",
-                "Stored before encryption, and yet to be encrypted.",
+                "Bytes stored before encryption was enabled that are not encrypted yet.",
                 plainBytes.isPresent() ? (double) plainBytes.getAsLong() : Double.NaN));
-        all.add(gauge("mq_encryption_former_keys", "Keys of topics that a former master key still wraps.", (double)
+        all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
                 encryption.formerKeys()));
         all.add(counter(
-                "mq_scrub_passes", "How often everything stored has been re-read and checked.", status.scrubPasses()));
+                "mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
         ForwardedFigures forwarded = status.figures().forwarded();
-        all.add(counter("mq_forwarded_calls", "Calls and requests passed on to the leader.", forwarded.calls()));
-        all.add(counter("mq_forwarded_bytes", "Bytes of their messages, both ways.", forwarded.bytes()));
+        all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
+        all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
     }
 
     private void addMemory(List<MetricSnapshot> all) {
@@ -123,27 +123,27 @@ final class StatusCollector implements MultiCollector {
         List<TopicDescription> topics = broker.topics().list();
         all.add(topicGauge(
                 "mq_topic_partitions", "Partitions.", topics, t -> t.topic().partitions()));
-        all.add(topicGauge("mq_topic_messages", "Messages kept.", topics, TopicDescription::messages));
+        all.add(topicGauge("mq_topic_messages", "Messages retained.", topics, TopicDescription::messages));
         all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));
         all.add(topicGauge(
-                "mq_topic_scheduled_messages", "Messages that are not due yet.", topics, TopicDescription::scheduled));
-        all.add(topicCounter("mq_topic_published_messages", "Published.", topics, TopicFigures::publishedMessages));
-        all.add(topicCounter("mq_topic_published_bytes", "Published.", topics, TopicFigures::publishedBytes));
+                "mq_topic_scheduled_messages", "Scheduled messages that are not due yet.", topics, TopicDescription::scheduled));
+        all.add(topicCounter("mq_topic_published_messages", "Messages published.", topics, TopicFigures::publishedMessages));
+        all.add(topicCounter("mq_topic_published_bytes", "Bytes published.", topics, TopicFigures::publishedBytes));
         all.add(topicCounter(
-                "mq_topic_delivered_messages", "Sent to subscribers.", topics, TopicFigures::deliveredMessages));
-        all.add(topicCounter("mq_topic_delivered_bytes", "Sent to subscribers.", topics, TopicFigures::deliveredBytes));
+                "mq_topic_delivered_messages", "Messages delivered to consumers.", topics, TopicFigures::deliveredMessages));
+        all.add(topicCounter("mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicFigures::deliveredBytes));
         all.add(topicCounter(
                 "mq_topic_unreadable_messages",
-                "Passed over for a reader because nobody can read them.",
+                "Messages skipped because they cannot be decoded, once per reader.",
                 topics,
                 TopicFigures::unreadableMessages));
     }
 
     private void addGroups(List<MetricSnapshot> all) {
         GaugeSnapshot.Builder lag =
-                GaugeSnapshot.builder().name("mq_group_lag_messages").help("Kept messages that are not committed.");
+                GaugeSnapshot.builder().name("mq_group_lag_messages").help("Retained messages that the group has not committed or settled.");
         GaugeSnapshot.Builder members =
-                GaugeSnapshot.builder().name("mq_group_members").help("Members now.");
+                GaugeSnapshot.builder().name("mq_group_members").help("Current members.");
         QueueSnapshots queues = new QueueSnapshots();
         for (String name : broker.groups().names()) {
             try {
@@ -228,7 +228,7 @@ final class StatusCollector implements MultiCollector {
 
     private CounterSnapshot topicCounter(
             String name, String help, List<TopicDescription> topics, ToLongFunction<TopicFigures> value) {
-        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Since the node's start.");
+        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
         for (TopicDescription topic : topics) {
             TopicFigures figures = broker.status().figures().of(topic.topic());
             counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()

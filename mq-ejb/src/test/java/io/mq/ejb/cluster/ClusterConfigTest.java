@@ -42,7 +42,7 @@ class ClusterConfigTest {
         assertThat(read("mq.cluster.seeds", three, "mq.cluster.size", "3").size())
                 .isEqualTo(3);
         assertRefused(
-                "mq.cluster.size=2 is not the number of nodes in mq.cluster.seeds, 3",
+                "mq.cluster.size=2 differs from the number of nodes in mq.cluster.seeds, 3",
                 "mq.cluster.seeds",
                 three,
                 "mq.cluster.size",
@@ -55,13 +55,13 @@ class ClusterConfigTest {
         assertThat(config.seeds().name()).contains(new HostAndPort("mq.example", 7800));
         assertThat(config.seeds().addresses()).isEmpty();
         assertThat(config.size()).isEqualTo(3);
-        assertRefused("say by mq.cluster.size", "mq.cluster.seeds", "dns:mq.example:7800");
+        assertRefused("set mq.cluster.size", "mq.cluster.seeds", "dns:mq.example:7800");
     }
 
     @Test
     void nameHasThePortOfTheNodes() {
         assertRefused(
-                "mq.cluster.seeds=dns:mq.example:7801 has another port than mq.cluster.addr=127.0.0.1:7800",
+                "mq.cluster.seeds=dns:mq.example:7801 has a different port than mq.cluster.addr=127.0.0.1:7800",
                 "mq.cluster.seeds",
                 "dns:mq.example:7801",
                 "mq.cluster.size",

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Nodes on the loopback interface, as far as their channels are concerned. */
+/** Creates cluster configurations for nodes on the loopback interface. */
 public final class ClusterConfigs {
 
-    /** Twice the default, so that a leader outlasts a pause that other tests on the same processors cause. */
+    /** Twice the default, so that a leader survives pauses caused by other tests on the same CPUs. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private ClusterConfigs() {}
@@ -19,7 +19,7 @@ public final class ClusterConfigs {
         return of(nodeId, address, ClusterSeeds.of(seeds), seeds.size(), Optional.empty());
     }
 
-    /** With a name that the DNS has the addresses of all nodes for. */
+    /** Returns a configuration that discovers the nodes through a DNS name. */
     public static ClusterConfig named(String nodeId, HostAndPort address, String name, int size) {
         ClusterSeeds seeds = new ClusterSeeds(List.of(), Optional.of(new HostAndPort(name, address.port())));
         return of(nodeId, address, seeds, size, Optional.empty());
@@ -47,12 +47,10 @@ public final class ClusterConfigs {
                 certificates);
     }
 
-    /** The same, of a cluster that has so many shards. */
     static ClusterConfig withShards(ClusterConfig config, int shards) {
         return copy(config, shards, config.snapshotBytesPerSecond());
     }
 
-    /** The same, of a node that takes over no more a second. */
     static ClusterConfig withSnapshotBytesPerSecond(ClusterConfig config, long bytes) {
         return copy(config, config.shards(), bytes);
     }

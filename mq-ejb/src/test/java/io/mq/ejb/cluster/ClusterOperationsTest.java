@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three whole brokers, and what an operator sees of them and has them do. */
+/** Tests the cluster description and the operator commands on three complete brokers. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterOperationsTest {
@@ -80,7 +80,10 @@ class ClusterOperationsTest {
         return operation.join();
     }
 
-    /** A leadership transfer has a second. Where a busy machine exceeds that, the error tells the operator to ask again. */
+    /**
+     * Retries an operation that transfers leadership, because a busy machine can exceed the one-second transfer
+     * timeout.
+     */
     private static ClusterDescription doneWithTransfer(Supplier<CompletableFuture<ClusterDescription>> operation) {
         return await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
@@ -206,7 +209,7 @@ class ClusterOperationsTest {
         String other = follower();
         assertThat(refusal(at(leader).remove(other)))
                 .satisfies(e -> assertThat(e.reason()).isEqualTo(Reason.MAJORITY_AT_RISK))
-                .hasMessageContaining("2 would be left");
+                .hasMessageContaining("2 voters would be left");
         assertThat(refusal(at(leader).drain(leader)).reason()).isEqualTo(Reason.MAJORITY_AT_RISK);
         assertThat(refusal(at(leader).drain(lost)).reason()).isEqualTo(Reason.NODE_NOT_READY);
         assertThat(refusal(at(other).drain("n9")).reason()).isEqualTo(Reason.NODE_NOT_FOUND);
@@ -217,11 +220,11 @@ class ClusterOperationsTest {
         cluster.publish("after");
     }
 
-    /** Two nodes that do not reach each other may each have a coordinator; it must not depose a leader that others reach. */
+    /** Two nodes that cannot see each other may have different coordinators. Neither may depose a reachable leader. */
     @Test
     void leaderThatIsOutOfViewAndHeardFromIsFoundAllTheSame() throws IOException {
         String leader = leader();
-        // The other one is the coordinator, and sees all.
+        // The third node is the coordinator, and sees all nodes.
         String follower = leader.equals("n3") ? "n2" : "n3";
         ClusterNode seat = cluster.node(follower).seat();
         long term = shardAt(follower).term();

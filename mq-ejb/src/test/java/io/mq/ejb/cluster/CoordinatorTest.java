@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What the coordinator asks of whom, in a cluster of n1, n2 and n3 in which n3's log is the longest. */
+/** Tests the coordinator's requests in a cluster of n1, n2 and n3, in which n3 has the longest log. */
 class CoordinatorTest {
 
     private static final Set<String> VOTERS = new TreeSet<>(Set.of("n1.1", "n2.1", "n3.1"));
@@ -27,7 +27,7 @@ class CoordinatorTest {
     private final List<String> asked = new ArrayList<>();
     private final Coordinator coordinator = new Coordinator(new Answering(), clock::get);
 
-    /** Nobody is there, and nobody may be asked. */
+    /** Has no reachable nodes and expects no requests. */
     static class NoPeers implements Peers {
 
         @Override

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose disk has damaged what it had stored, while the others have it as it was. */
+/** Tests a node whose stored messages are corrupt while the other replicas are intact. */
 class DamagedMessagesTest {
 
     @TempDir

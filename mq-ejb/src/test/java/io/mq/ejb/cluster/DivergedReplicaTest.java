@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One replica's checkpoint is made to say that it has applied something else than the others. */
+/** Tests divergence detection by altering the checksum in one replica's checkpoint. */
 @Tag("slow")
 class DivergedReplicaTest {
 
@@ -50,7 +50,7 @@ class DivergedReplicaTest {
             cluster.start("n3", directory.resolve("n3"));
             cluster.publish("after");
 
-            // While a sound replica lags, the other two report a dispute, perhaps at another index.
+            // While a healthy replica lags, the other two report a mismatch, possibly at another index.
             awaitBarred(cluster, "the replica of shard 0 has diverged");
             assertThat(figures(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"

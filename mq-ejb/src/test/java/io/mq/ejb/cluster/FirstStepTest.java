@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whatever nodes start in whatever order, one of them forms a cluster, and no second one is formed. */
+/** Checks that exactly one node forms a cluster, whichever nodes start and in whatever order. */
 class FirstStepTest {
 
     private static final UUID CLUSTER = UUID.fromString("6c2cd3a1-8d5e-4f0e-9f30-0c6e4f1f6d01");
@@ -79,15 +79,15 @@ class FirstStepTest {
     @Test
     void fewerNodesThanWereSetWait() {
         assertWaits(
-                FirstStep.of(A, List.of(A, B), 0, named()), "3 nodes have to be there (mq.cluster.size), and 2 are");
+                FirstStep.of(A, List.of(A, B), 0, named()), "3 nodes must be reachable (mq.cluster.size), and 2 are");
         assertWaits(FirstStep.of(A, List.of(A), 0, named()), "and 1 is");
     }
 
     @Test
     void moreNodesThanWereSetWait() {
         assertThat(forming(List.of(A, B, C, D), named())).isEmpty();
-        assertWaits(FirstStep.of(A, List.of(A, B, C, D), 0, named()), "stop those beyond");
-        assertWaits(FirstStep.of(A, List.of(A, B, C), 1, named()), "stop those beyond");
+        assertWaits(FirstStep.of(A, List.of(A, B, C, D), 0, named()), "stop the extra nodes");
+        assertWaits(FirstStep.of(A, List.of(A, B, C), 1, named()), "stop the extra nodes");
     }
 
     @Test
@@ -109,7 +109,7 @@ class FirstStepTest {
         List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), C, D);
         for (ClusterConfig config : List.of(listed(), named())) {
             assertThat(FirstStep.of(A, present, 0, config)).isEqualTo(new FirstStep.Join(CLUSTER));
-            assertWaits(FirstStep.of(withData(A), present, 0, config), "start it with an empty data directory");
+            assertWaits(FirstStep.of(withData(A), present, 0, config), "start this node with an empty data directory");
         }
     }
 
@@ -128,7 +128,7 @@ class FirstStepTest {
         NodeInfo member = B.withCluster(CLUSTER).withLevel(Levels.NEWEST + 1);
         assertWaits(
                 FirstStep.of(A, List.of(A, member), 0, listed()),
-                "the cluster has feature level %d, and the mq of node 'a' knows levels up to %d"
+                "the cluster has feature level %d, but node 'a' supports only levels up to %d"
                         .formatted(Levels.NEWEST + 1, Levels.NEWEST));
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that takes no messages would keep the others from taking them, which have room. */
+/** A leader with a full disk must give up leadership, or it would block publishing for nodes that have space. */
 @Tag("slow")
 class FullDiskTest {
 
@@ -34,7 +34,7 @@ class FullDiskTest {
             assertThat(cluster.node("n1").broker().cluster().transfer("0", "n1"))
                     .failsWithin(SOON)
                     .withThrowableThat()
-                    .withMessageContaining("the disk of node 'n1' is full");
+                    .withMessageContaining("node 'n1' has a full disk");
             leaderThatStopsHandsOverToTheOneThatHasRoom(cluster);
         }
     }

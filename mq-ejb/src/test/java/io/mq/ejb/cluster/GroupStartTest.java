@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where a group begins is known to the node that takes it over, in one shard and in several. */
+/** Checks that a group's start position survives a change of its coordinator, with one shard and with several. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class GroupStartTest {
@@ -64,7 +64,7 @@ class GroupStartTest {
                 == 3;
     }
 
-    /** The broker that has the groups, once it takes this. */
+    /** Subscribes at the group coordinator, and retries until it accepts. */
     private Subscription join(StartPosition start, RecordingSubscriber subscriber) {
         return await().atMost(SOON)
                 .ignoreExceptions()

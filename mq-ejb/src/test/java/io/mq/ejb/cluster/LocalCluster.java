@@ -30,10 +30,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/** Whole brokers in one process, each with its own files, that find each other over a {@link LocalNetwork}. */
+/**
+ * Runs complete brokers in one process, each with its own files, connected by a {@link LocalNetwork}.
+ *
+ * <p>This class and the tests that use it are in mq-ejb because they need Derby and the metrics. They share a package
+ * with the classes of mq-cluster to access package-private members.
+ */
 final class LocalCluster implements Closeable {
 
-    /** When a test gives up. In a new JVM on a loaded host, four clusters that form at once have taken 40 s. */
+    /** The timeout of all waits. In a new JVM on a loaded host, forming four clusters at once has taken 40 s. */
     static final Duration SOON = Duration.ofMinutes(2);
 
     private static final long SNAPSHOT_BYTES_PER_SECOND = 100 << 20;
@@ -51,7 +56,7 @@ final class LocalCluster implements Closeable {
         this.shards = shards;
     }
 
-    /** None of the nodes runs yet. */
+    /** Creates a cluster without starting its nodes. */
     static LocalCluster of(String... nodeIds) {
         return withShards(1, nodeIds);
     }
@@ -64,7 +69,7 @@ final class LocalCluster implements Closeable {
         return cluster;
     }
 
-    /** For the nodes that start from now on. */
+    /** Applies a setting to the nodes that are started after this call. */
     void set(String key, String value) {
         moreSettings.put(key, value);
     }
@@ -85,7 +90,7 @@ final class LocalCluster implements Closeable {
         start(nodeId, data, new FullDisk(), SNAPSHOT_BYTES_PER_SECOND);
     }
 
-    /** Says that it has no room left; what is written there all the same is kept. */
+    /** Reports no free space, but still accepts writes. */
     private static final class FullDisk extends ForwardingDisk {
 
         FullDisk() {
@@ -130,7 +135,7 @@ final class LocalCluster implements Closeable {
         return BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))));
     }
 
-    /** Has a node that belongs to no cluster store messages, and stops it. */
+    /** Stores messages on a standalone node, and stops the node. */
     static void storeAlone(Path data, List<String> payloads) throws IOException {
         try (Broker broker = Broker.open(
                 config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), TemplateCheckpointStore::new)) {
@@ -147,17 +152,17 @@ final class LocalCluster implements Closeable {
         node.seat.close();
     }
 
-    /** Has a node lose sight of another one, whose log reaches it all the same. */
+    /** Removes a node from another node's view. Raft traffic between them is unaffected. */
     void hide(String nodeId, String from) {
         network.hide(nodeId, from);
     }
 
-    /** Has a node look as if it ran the first version that was released, or this one. */
+    /** Makes a node appear to run either the first released version or the current version. */
     void setOld(String nodeId, boolean isOld) {
         network.setOld(nodeId, isOld);
     }
 
-    /** Where the node's log is, or will be, reached. */
+    /** Returns the node's Raft port, even if the node is not running. */
     int logPort(String nodeId) {
         return addresses.get(nodeId).port() + 1;
     }
@@ -174,12 +179,12 @@ final class LocalCluster implements Closeable {
         return running.get(describe().shards().get(0).leader().orElseThrow());
     }
 
-    /** As another node would. */
+    /** Sends a request as another node would. */
     byte[] ask(String nodeId, NodeRequest request) {
         return network.ask(nodeId, request.encoded(), SOON).join();
     }
 
-    /** At the node that leads; it may take a moment until one does. */
+    /** Publishes at the leader, and retries until there is one. */
     void publish(String payload) {
         await().atMost(SOON).ignoreExceptions().until(() -> {
             publish(leader().broker, payload);
@@ -200,7 +205,10 @@ final class LocalCluster implements Closeable {
                 .join();
     }
 
-    /** Stops all nodes at once: Ratis takes up to a second for each log, and three for each connection to a running node. */
+    /**
+     * Stops all nodes at once: Ratis takes up to a second for each log, and three for each connection to a running
+     * node.
+     */
     void stopAll() {
         List<Node> nodes = List.copyOf(running.values());
         running.clear();

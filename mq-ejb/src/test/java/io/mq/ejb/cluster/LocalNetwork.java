@@ -13,15 +13,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Nodes of one process that see each other at once; the one that has been there for longest is the first. */
+/** An in-process network in which nodes see each other immediately. The view lists the oldest member first. */
 final class LocalNetwork implements Peers.Connector, AutoCloseable {
 
     private final List<Connected> connected = new CopyOnWriteArrayList<>();
 
-    /** Who does not see whom. */
+    /** Pairs of node ids in which the first node cannot see the second. */
     private final Set<List<String>> hidden = ConcurrentHashMap.newKeySet();
 
-    /** Who runs the first version that was released, as far as others can see. */
+    /** The nodes that appear to run the first released version. */
     private final Set<String> old = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -68,7 +68,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                     .findFirst()
                     .ifPresentOrElse(
                             each -> each.handler.proposed(proposal, answer::complete),
-                            () -> answer.completeExceptionally(new IOException("'%s' is not there".formatted(nodeId))));
+                            () -> answer.completeExceptionally(new IOException("'%s' is unreachable".formatted(nodeId))));
             return answer;
         }
 
@@ -87,13 +87,13 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         return peers;
     }
 
-    /** Has a node lose sight of another one, which sees it all the same. */
+    /** Removes a node from another node's view, in one direction only. */
     void hide(String nodeId, String from) {
         hidden.add(List.of(from, nodeId));
         tellAll();
     }
 
-    /** Has a node look as if it ran the first version that was released, or this one. */
+    /** Makes a node appear to run either the first released version or the current version. */
     void setOld(String nodeId, boolean isOld) {
         if (isOld) {
             old.add(nodeId);
@@ -124,7 +124,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 .filter(each -> each.self.nodeId().equals(nodeId))
                 .findFirst();
         if (asked.isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("node '%s' is not there".formatted(nodeId)));
+            return CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)));
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         threads.execute(() -> {

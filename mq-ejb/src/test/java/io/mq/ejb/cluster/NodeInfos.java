@@ -5,7 +5,7 @@ import io.mq.core.command.Levels;
 import java.util.Optional;
 import java.util.Set;
 
-/** What nodes say of themselves that have no data and belong to no cluster yet. */
+/** Creates the {@link NodeInfo} of nodes that have no data and no cluster yet. */
 public final class NodeInfos {
 
     private NodeInfos() {}

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three whole brokers that spread what they hold over three shards. */
+/** Tests three complete brokers with three shards. */
 @Tag("slow")
 class ShardsTest {
 
@@ -74,7 +74,7 @@ class ShardsTest {
         return cluster.node(nodeId).broker();
     }
 
-    /** The nodes that lead something. */
+    /** Returns the nodes that lead at least one shard. */
     private static Set<String> leaders() {
         return cluster.describe().shards().stream()
                 .flatMap(shard -> shard.leader().stream())
@@ -137,7 +137,7 @@ class ShardsTest {
     @Test
     void whatOneNodeSendsStaysInOrder() {
         create("n2", "lines");
-        // As every stream does first.
+        // Every publish stream starts with this call.
         broker("n1").batchPublisher().start(ProducerOpening.of("lines", 0)).join();
         List<CompletableFuture<Published>> sent = new ArrayList<>();
         List<String> texts = new ArrayList<>();
@@ -224,7 +224,7 @@ class ShardsTest {
     void groupsMoveAndCommitInAllShards() {
         create("n1", "grouped");
         String home = leaderOf(0);
-        // Whoever creates a topic at a server is passed on to this node, so it is the one that knows; here it was not.
+        // A server forwards topic creation to this node. The test bypasses that, so the node must catch up first.
         assertThat(broker(home).caughtUp()).succeedsWithin(SOON);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             publish("n1", "grouped", partition, "one").join();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A node whose Raft log works, while applying an entry hangs or fails on its disk. */
+/** Tests a node whose Raft log works, but whose disk hangs or fails when an entry is applied. */
 @Execution(ExecutionMode.CONCURRENT)
 class StalledReplicaTest {
 
@@ -47,7 +47,7 @@ class StalledReplicaTest {
         }
     }
 
-    /** @return the first node, which has the disk */
+    /** Returns the first node, which has the faulty disk. */
     private Broker startThree(LocalCluster cluster) {
         cluster.start("n1", directory.resolve("n1"), new HangingDisk());
         cluster.start("n2", directory.resolve("n2"));
@@ -64,7 +64,7 @@ class StalledReplicaTest {
                         () -> assertThat(cluster.node("n2").broker().cluster().transfer("0", "n1"))
                                 .failsWithin(SOON)
                                 .withThrowableThat()
-                                .withMessageContaining("it is behind the others, or its replica has failed"));
+                                .withMessageContaining("is lagging, or has a failed replica"));
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The engine would end the whole process. */
+/** A port conflict must be detected early, because Ratis would terminate the process. */
 @Tag("slow")
 class TakenPortTest {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node begins with nothing beside one that has messages from a time without a cluster. */
+/** Tests an empty node that forms a cluster with a formerly standalone node and fetches its messages. */
 @Tag("slow")
 class TakingOverTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A cluster of which one node runs an older version of mq. */
+/** Tests a cluster in which one node runs an older version of mq. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class UpgradeTest {
@@ -76,7 +76,7 @@ class UpgradeTest {
                 .untilAsserted(() -> assertThat(cluster.describe().nodes())
                         .filteredOn(node -> node.nodeId().equals("n3"))
                         .flatExtracting(ClusterDescription.Node::problems)
-                        .anySatisfy(problem -> assertThat(problem).contains("knows levels up to 1")));
+                        .anySatisfy(problem -> assertThat(problem).contains("supports only levels up to 1")));
         assertThat(cluster.node("n3").seat().isMember()).isFalse();
         cluster.publish("after");
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is asked of whom, in a cluster of four in which n1, n2 and n3 vote, and n2 leads. */
+/** Tests the requested voter changes in a cluster of four, in which n1, n2 and n3 vote and n2 leads. */
 class VoterKeeperTest {
 
     private final AtomicLong clock = new AtomicLong();
@@ -94,7 +94,7 @@ class VoterKeeperTest {
         assertThat(asked).isEmpty();
     }
 
-    /** It has watched, too, so that it need not begin to when the coordinator is what has gone. */
+    /** Other nodes track absences too, so that the wait does not restart when the coordinator itself fails. */
     @Test
     void onlyTheCoordinatorAsks() {
         keeper.step("n4", nodes("n2", "n3", "n4"), threeOfFour());

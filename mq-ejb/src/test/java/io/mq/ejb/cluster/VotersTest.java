@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Five whole brokers, of which three vote in each of two shards. */
+/** Tests five complete brokers with two shards, each of which has three voters. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class VotersTest {
@@ -55,7 +55,10 @@ class VotersTest {
         return replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER;
     }
 
-    /** Waits until three vote in each shard, the others of these observe, and nobody has two votes more than another. */
+    /**
+     * Waits until each shard has three voters, the remaining nodes observe, and the nodes' numbers of votes differ by
+     * at most one.
+     */
     private void awaitVoters(List<String> nodes) {
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             ClusterDescription description = cluster.describe();
@@ -86,7 +89,7 @@ class VotersTest {
         return cluster.node(nodeId).broker().cluster();
     }
 
-    /** The first node that is this in the first shard, and that in the second, as far as is said. */
+    /** Returns the first node that has the given roles, in shard order. */
     private String nodeWith(Role... roles) {
         List<Shard> shards = cluster.describe().shards();
         return NODES.stream()
@@ -107,9 +110,9 @@ class VotersTest {
                 .havingCause()
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.NODE_NOT_READY))
-                .withMessageContaining("observes shard 0");
+                .withMessageContaining("is an observer of shard 0");
         String removed = nodeWith(Role.LEADER);
-        // A busy machine may not hand over the lead in time, and the answer is to try again.
+        // On a busy machine the leadership transfer can time out, and must be retried.
         await().atMost(SOON)
                 .ignoreExceptions()
                 .until(() ->
@@ -120,11 +123,11 @@ class VotersTest {
         cluster.publish("after");
     }
 
-    /** The third is none that anybody waits for. */
+    /** A commit does not wait for the third voter. */
     @Test
     void twoOfThreeVotersSufficeAndTheObserversFollow() throws IOException {
         cluster.publish("before");
-        // The other shard is to lose one voter only, too: it is the observer's.
+        // Choose the nodes so that the other shard also loses only one voter.
         String voter = nodeWith(Role.FOLLOWER, Role.OBSERVER);
         String observer = nodeWith(Role.OBSERVER);
         cluster.stop(voter);

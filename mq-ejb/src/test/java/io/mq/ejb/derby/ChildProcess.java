@@ -20,24 +20,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A process that uses a store and stops from one moment to the next, as after kill -9. */
+/** A process that uses a store and then halts abruptly, as with kill -9. */
 final class ChildProcess {
 
     private static final int TIMEOUT_SECONDS = 60;
 
     private ChildProcess() {}
 
-    /** What the process does before it is gone. */
+    /** The action that the process performs before it halts. */
     enum Act {
-        /** Creates the store, and is gone after so many milliseconds, whatever it does by then. */
+        /** Starts to create the store, and halts after the given number of milliseconds. */
         OPEN,
-        /** Saves, and is gone when that has returned. */
+        /** Halts after a save has returned. */
         SAVE,
-        /** Is gone in the middle of a save: everything but the offsets has been sent to Derby. */
+        /** Halts during a save, after everything except the offsets has been sent to Derby. */
         SAVE_HALF
     }
 
-    /** Runs a process to its end, with a directory of its own to work in. */
+    /** Runs a process in its own working directory, and waits for it to exit. */
     static void run(Act act, Path store, Path workingDirectory, int millis) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -83,7 +83,7 @@ final class ChildProcess {
         store.save(delta);
     }
 
-    /** Everything that can change. */
+    /** Returns a delta with every kind of change. */
     static StateDelta everything(int id) {
         Topic topic = new Topic(id, "t" + id, 4, TopicConfig.DEFAULTS, 4096, Instant.EPOCH);
         return Deltas.at(id, id + 1)

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A real data directory whose database is damaged or moved aside: the start and {@code mq inspect} say so. */
+/** Checks that startup and {@code mq inspect} report a corrupt or missing database in a real data directory. */
 @Tag("slow")
 class DamagedDataDirectoryTest {
 
@@ -101,7 +101,7 @@ class DamagedDataDirectoryTest {
         return contents;
     }
 
-    /** The files of tables and indexes with a text in them, in the order of their creation. */
+    /** Returns the table and index files that contain the text, in creation order. */
     private List<Path> filesWith(String text) throws IOException {
         return contents(root.resolve("checkpoint/derby/seg0")).entrySet().stream()
                 .filter(file -> file.getValue().contains(text))

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store on Derby keeps the promise of the port, and what Derby adds to it does no harm. */
+/** Runs the checkpoint store contract against Derby, and tests Derby-specific behaviour. */
 class DerbyCheckpointStoreTest extends CheckpointStoreContract {
 
     @Override
@@ -47,7 +47,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         return new TemplateCheckpointStore(directory);
     }
 
-    /** Offsets are written last, so everything else of the save has been sent to Derby by then. */
+    /** Offsets are written last, so the rest of the save has reached Derby when it fails. */
     @Test
     void saveThatFailsHalfwayLeavesWhatWasThere() throws IOException {
         Topic orders = topic(1, "orders");
@@ -90,7 +90,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         assertThat(Files.exists(Path.of("derby.log"))).isFalse();
     }
 
-    /** As development builds of 0.2.0 left it: before numbered producers, and before validate_compressed. */
+    /** Development builds of 0.2.0 wrote these schemas, before idempotent producers and before validate_compressed. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void storeOfAnEarlierSchemaIsUpgradedWithAllThatIsInIt(int schema) throws IOException, SQLException {
@@ -111,7 +111,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         }
     }
 
-    /** 0.3.0 journaled such a user and could not save it. It opens no database with a schema above 11. */
+    /** Version 0.3.0 journaled such a user but could not save it. That version cannot open a schema above 11. */
     @Test
     void columnsAreWidenedOnlyForAnEntryThatNeedsItAndKeepWhatTheyHold() throws IOException, SQLException {
         Path directory = temporary.resolve("derby");
@@ -146,7 +146,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         }
     }
 
-    /** What an mq that knew the schema up to this one saved of a topic. */
+    /** Creates a database with one topic, as a version with the given schema would have saved it. */
     private static void createEarlier(Path directory, int schema) throws IOException, SQLException {
         Files.createDirectories(directory);
         DerbySystem.configure(directory);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store opens whatever an earlier process left, or says why not. */
+/** Checks that a store either opens after a crash or reports why it cannot. */
 @Tag("slow")
 class DerbyCrashTest {
 

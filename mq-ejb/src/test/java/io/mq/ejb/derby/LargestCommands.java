@@ -87,10 +87,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Commands of every type, in an order in which they take effect. Each name and text is as long as the edges accept with
- * all settings at their maximum, and of the characters that take most bytes. One appended and one scheduled batch hold
- * the largest message of the default settings. Other batches and lists are only as large as is quick: their lengths
- * take four bytes, and the journal itself refuses a command that its files cannot hold.
+ * Provides commands of every type, in an order in which all take effect. Each name and text has the greatest length
+ * that the APIs accept under any settings, and uses the characters with the longest encoding. One appended and one
+ * scheduled batch hold the largest message of the default settings. Other batches and lists are kept small for speed:
+ * their lengths take four bytes, and the journal rejects a command that its files cannot hold.
  */
 final class LargestCommands {
 
@@ -100,7 +100,7 @@ final class LargestCommands {
     private static final int FILTER_CHARS_MAX = 4096;
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
-    /** More than two bytes can count. */
+    /** A count that does not fit in two bytes. */
     private static final int MANY = 70_000;
 
     private static final int MESSAGES = 300;
@@ -125,7 +125,7 @@ final class LargestCommands {
 
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
 
-    /** Has the master key that the commands name. */
+    /** Contains the master key that the commands refer to. */
     static final Keyring KEYRING = new Keyring(List.of(new GivenKey(new PlainMasterKey(), 1, false)), new Random(1));
 
     private static final class PlainMasterKey implements MasterKey {
@@ -170,7 +170,7 @@ final class LargestCommands {
         commands.addAll(List.of(more));
     }
 
-    /** Begins with a dot, which a file's name has to survive. */
+    /** The name starts with a dot, which must also work in a file name. */
     private String name() {
         return "." + pick("abcXYZ019._-", Names.CHARS_MAX - 1);
     }
@@ -179,7 +179,7 @@ final class LargestCommands {
         return pick("日本語€", SUBJECT_CHARS_MAX);
     }
 
-    /** With NUL, and with surrogates that pair up or do not. */
+    /** The text contains NUL, and both paired and unpaired surrogates. */
     private String text(int chars) {
         return pick("日本語€€€ü\0\uD83D\uDE00", chars);
     }
@@ -208,7 +208,7 @@ final class LargestCommands {
                 new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(1, 2, CONFIG),
                 new AlterTopicCommand(2, 3, WITH_LIFETIME),
-                // No edge asks for a name this long any more, but the logs of 0.3.0 may hold one.
+                // The APIs no longer produce a name this long, but the logs of 0.3.0 may contain one.
                 new MirrorTopicCommand(1, MILLIS),
                 new DeleteTopicCommand(3),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),

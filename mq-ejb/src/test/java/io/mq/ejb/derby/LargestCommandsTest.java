@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the edges accept, every later stage holds unchanged: the journal, Derby, a restart and a snapshot. */
+/** Checks that everything the APIs accept passes unchanged through the journal, Derby, a restart and a snapshot. */
 @Tag("slow")
 class LargestCommandsTest {
 
@@ -87,7 +87,7 @@ class LargestCommandsTest {
         return ShardDataFixture.open(disk, 0, store, JOURNAL, 64, LargestCommands.KEYRING);
     }
 
-    /** The checkpoint of a new replica that has installed a node's snapshot. */
+    /** Returns the checkpoint of a new replica that has installed the node's snapshot. */
     private static StateImage fetchSnapshot(ShardDataFixture node, Random random) throws IOException {
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         AtomicReference<RaftLog.Replica> replica = new AtomicReference<>();
@@ -109,7 +109,7 @@ class LargestCommandsTest {
         return store.load();
     }
 
-    /** Does not print the rows, which have megabytes. */
+    /** Compares without printing the rows, which are megabytes long. */
     private static void assertSame(String stage, StateImage found, StateImage expected) {
         assertThat(StateTables.ALL.stream().filter(table -> !found.rows(table).equals(expected.rows(table))))
                 .as("tables that differ between Derby and %s", stage)

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What the shipped stack is to do beyond what JGroups does by default. */
+/** Tests where the built-in protocol stack differs from the JGroups defaults. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ChannelStackTest {
@@ -46,7 +46,7 @@ class ChannelStackTest {
         return ChannelStack.channel(ClusterConfigs.plain("n", address, seeds)).connect("mq");
     }
 
-    /** Without that, the memory of a sender holds half a second of all that it sends. */
+    /** With delayed acknowledgements, a sender would keep half a second of its traffic in memory. */
     @Test
     void whatIsSentIsAcknowledgedAtOnce() throws Exception {
         HostAndPort first = new HostAndPort("127.0.0.1", LoopbackPorts.free());
@@ -69,12 +69,12 @@ class ChannelStackTest {
                 unacknowledgedMax = Math.max(unacknowledgedMax, unicast.getNumUnackedMessages());
             }
             await().atMost(SOON).until(() -> received.get() == 1000);
-            // What flow control lets go at once is about 80.
+            // Flow control allows about 80 messages in flight.
             assertThat(unacknowledgedMax).isLessThan(250);
         }
     }
 
-    /** @param hosts what the DNS is made to answer */
+    /** Connects with a mock DNS resolver that returns the given hosts. */
     private static JChannel connectByName(HostAndPort address, List<String> hosts) throws Exception {
         JChannel channel = ChannelStack.channel(ClusterConfigs.named("n", address, "mq.example", 2));
         DNS_PING discovery = channel.getProtocolStack().findProtocol(DNS_PING.class);
@@ -154,7 +154,7 @@ class ChannelStackTest {
         Path text = Files.writeString(directory.resolve("text.xml"), "no stack");
         assertThatThrownBy(() -> ChannelStack.channel(withStack(text, Optional.empty())))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContaining("mq.cluster.stack=" + text + " is no stack that JGroups takes");
+                .hasMessageContaining("mq.cluster.stack=" + text + " is not a valid JGroups stack");
         Path unknown = Files.writeString(
                 directory.resolve("unknown.xml"),
                 "<config xmlns=\"urn:org:jgroups\"><TCP/><NO_SUCH_PROTOCOL/></config>");

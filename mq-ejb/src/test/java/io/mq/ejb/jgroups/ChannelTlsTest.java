@@ -30,14 +30,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With certificates, nobody comes into the view who has none of the nodes' authority. */
+/** Checks that with TLS, only nodes with a certificate from the cluster's CA can join the view. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ChannelTlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** Long enough for some attempts of a stranger, who is let in within a second where nothing hinders him. */
+    /** Long enough for several join attempts. A join that is allowed takes less than a second. */
     private static final Duration A_WHILE = Duration.ofSeconds(4);
 
     @TempDir

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes find each other, say what they are, answer each other, and notice who is gone. */
+/** Tests discovery, the exchange of node information, requests and failure detection. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class JGroupsPeersTest {
@@ -64,12 +64,12 @@ class JGroupsPeersTest {
 
         @Override
         public void changed() {
-            // Looked at by the tests themselves.
+            // The tests poll the view instead.
         }
 
         @Override
         public void refused(String reason) {
-            // None of these nodes meets its like after its start.
+            // No node in these tests finds a duplicate of its id after startup.
         }
 
         @Override
@@ -95,7 +95,7 @@ class JGroupsPeersTest {
         }
     }
 
-    /** The ports behind it are free as well, as far as one can know. */
+    /** Chooses ports whose next port is also free at this moment. */
     private void choosePorts(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
@@ -121,7 +121,7 @@ class JGroupsPeersTest {
         return ClusterConfigs.plain("n" + number, address, addresses);
     }
 
-    /** Answers the first of two that know each other. */
+    /** Connects two nodes, and returns the first once it sees both. */
     private Peers connectTwo() throws IOException {
         choosePorts(2);
         Peers first = connect(0);
@@ -222,7 +222,7 @@ class JGroupsPeersTest {
         assertThat(first.ask("n9", new byte[0], SOON))
                 .failsWithin(SOON)
                 .withThrowableThat()
-                .withMessageContaining("node 'n9' is not there");
+                .withMessageContaining("node 'n9' is unreachable");
     }
 
     @Test
@@ -234,7 +234,7 @@ class JGroupsPeersTest {
         List<NodeInfo> before = first.present();
         assertThatThrownBy(() -> connect(2, "n1"))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContaining("a node called 'n1' is there already, at n1:7800")
+                .hasMessageContaining("a node named 'n1' is already running at n1:7800")
                 .hasMessageContaining("--node-id");
         assertThat(first.present()).isEqualTo(before);
         assertThat(first.ask("n1", "hello".getBytes(StandardCharsets.UTF_8), SOON))
@@ -251,7 +251,7 @@ class JGroupsPeersTest {
         awaitNodes(first, "n0", "n1");
     }
 
-    /** Version 0.2.0 knows no levels: all that it can say of them is that it does not understand. */
+    /** Version 0.2.0 has no feature levels, so it can only report that it does not understand the message. */
     @Test
     void nodeBelowTheFeatureLevelIsNamedInBothLogsAndKnowsWhoIsThere() throws IOException {
         choosePorts(2);
@@ -279,11 +279,11 @@ class JGroupsPeersTest {
             logger.removeHandler(log);
         }
         assertThat(logged)
-                .anySatisfy(line -> assertThat(line).contains("the mq of node 'n1' knows levels up to 1"))
-                .anySatisfy(line -> assertThat(line).startsWith("n0 says what").endsWith("update the older node"));
+                .anySatisfy(line -> assertThat(line).contains("node 'n1' supports only levels up to 1"))
+                .anySatisfy(line -> assertThat(line).startsWith("n0 sent node information").endsWith("upgrade the older node"));
     }
 
-    /** The coordinator, which is nobody's like here, takes the last one for gone. */
+    /** The JGroups coordinator, which is a bare channel here, wrongly removes the last node from the view. */
     @Test
     void nodeThatIsOutOfViewAndThereTakesProposals() throws Exception {
         choosePorts(3);
@@ -302,7 +302,7 @@ class JGroupsPeersTest {
         }
     }
 
-    /** What a hostile sender hopes to be made by the receiver. */
+    /** A class that a hostile sender wants the receiver to deserialize. */
     static final class Trap implements Serializable {
 
         private static final long serialVersionUID = 1;

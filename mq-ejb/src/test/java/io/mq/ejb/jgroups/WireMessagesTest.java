@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the protocols of the stack send each other is taken, and no other object. */
+/** Checks that only the objects of the stack's own protocols are deserialized. */
 class WireMessagesTest {
 
     private static final Address NODE = UUID.randomUUID();
@@ -52,7 +52,7 @@ class WireMessagesTest {
     void otherObjectsDoNot() {
         assertThatThrownBy(() -> received(new ObjectMessage(null, UUID.randomUUID())))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is not taken");
+                .hasMessageContaining("is not accepted");
         assertThatThrownBy(() -> received(new ObjectMessage(null, "text"))).isInstanceOf(IOException.class);
     }
 

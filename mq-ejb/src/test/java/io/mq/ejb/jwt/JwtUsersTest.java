@@ -44,13 +44,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens that another library has made. */
+/** Tests with tokens that an independent library has created. */
 @Timeout(60)
 class JwtUsersTest {
 
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** Only a response that is stalled for good may miss it, not the first one of a busy process. */
+    /** Only a stalled response may exceed this timeout, not the slow first response of a busy process. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
     private static PublicJsonWebKey rsa;
@@ -211,7 +211,7 @@ class JwtUsersTest {
     void newKeyIsFoundAfterTokensWithUnknownKeys() throws Exception {
         String token = token(ec, claims -> {});
         for (int i = 0; i < 5; i++) {
-            assertRefused(token, "does not have");
+            assertRefused(token, "does not use");
         }
         publish(ec);
 
@@ -243,15 +243,15 @@ class JwtUsersTest {
         assertRefused(token(rsa, claims -> claims.setIssuer("https://other")), "issuer");
         assertRefused(token(rsa, claims -> claims.setAudience("others")), "audience");
         assertRefused(token(rsa, claims -> claims.unsetClaim("preferred_username")), "no user");
-        assertRefused(token(rsa, claims -> claims.setStringClaim("preferred_username", "a\nb")), "names no user");
+        assertRefused(token(rsa, claims -> claims.setStringClaim("preferred_username", "a\nb")), "invalid user name");
     }
 
     @Test
     void tokenOutOfItsTimeIsRefused() throws Exception {
         long now = NOW.getEpochSecond();
-        assertRefused(token(rsa, claims -> claims.setExpirationTime(NumericDate.fromSeconds(now - 60))), "has ended");
+        assertRefused(token(rsa, claims -> claims.setExpirationTime(NumericDate.fromSeconds(now - 60))), "has expired");
         assertRefused(token(rsa, claims -> claims.setNotBefore(NumericDate.fromSeconds(now + 60))), "not valid yet");
-        assertRefused(token(rsa, claims -> claims.unsetClaim("exp")), "no end");
+        assertRefused(token(rsa, claims -> claims.unsetClaim("exp")), "no expiry time");
     }
 
     @Test
@@ -270,16 +270,16 @@ class JwtUsersTest {
     void tokenWithoutASignatureIsRefused() throws Exception {
         assertRefused(sign(claims(), AlgorithmIdentifiers.NONE, null, "rsa"), "nor a signed JWT");
         assertRefused("x.y.z", "nor a signed JWT");
-        // Its header is JSON's null.
+        // This token's header is the JSON value null.
         assertRefused("bnVsbA.e30.eA", "nor a signed JWT");
     }
 
-    /** Everybody knows the public key; whoever takes it for a shared secret believes everybody. */
+    /** Anyone could forge tokens if the public key were accepted as an HMAC secret. */
     @Test
     void tokenSignedWithThePublicKeyAsASecretIsRefused() throws Exception {
         HmacKey secret = new HmacKey(rsa.getPublicKey().getEncoded());
 
-        assertRefused(sign(claims(), AlgorithmIdentifiers.HMAC_SHA256, secret, "rsa"), "does not have");
+        assertRefused(sign(claims(), AlgorithmIdentifiers.HMAC_SHA256, secret, "rsa"), "does not use");
     }
 
     @Test
@@ -289,8 +289,8 @@ class JwtUsersTest {
 
         assertThat(caller(token).name()).isEqualTo("zoë");
 
-        assertRefused(token(rsa, claims -> {}), "does not have");
-        assertRefused(token(weak, claims -> {}), "does not have");
+        assertRefused(token(rsa, claims -> {}), "does not use");
+        assertRefused(token(weak, claims -> {}), "does not use");
     }
 
     @Test
@@ -301,7 +301,7 @@ class JwtUsersTest {
         assertThat(users.problems())
                 .singleElement()
                 .asString()
-                .contains(file.toUri().toString(), "no JWK set");
+                .contains(file.toUri().toString(), "cannot load a JWK set");
         assertThat(caller(token(rsa, claims -> {})).name()).isEqualTo("zoë");
     }
 }

@@ -12,19 +12,19 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * Links between replicas of one process that carry nothing, or not everything, or not at once. What a node sends over a cut
- * link is refused before the receiver has looked at it; answers belong to the request's link.
+ * Drops or delays messages between the replicas of one process. A request on a cut link fails before the receiver
+ * processes it. A response uses the link of its request.
  */
 final class CutLinks {
 
     private static final Map<Link, Trouble> TROUBLES = new ConcurrentHashMap<>();
 
-    /** By the node whose answers to a leader are lost, after it has done what it was told. */
+    /** The faults of responses to a leader, by responding node. The node has already processed the request. */
     private static final Map<String, Trouble> ANSWERS = new ConcurrentHashMap<>();
 
     private record Link(String from, String to) {}
 
-    /** What befalls a message; the receiver's thread waits where it is late. */
+    /** A fault that affects a message. A delay blocks the receiver's thread. */
     private interface Trouble {
         void befall(String from, String to, Object[] message);
     }
@@ -46,7 +46,7 @@ final class CutLinks {
         TROUBLES.put(new Link(from, to), rough(delayMillisMax, random));
     }
 
-    /** Has what a node answers to leaders get lost, or arrive late. */
+    /** Drops or delays a node's responses to leaders. */
     static void roughenAnswers(String from, int delayMillisMax, Random random) {
         ANSWERS.put(from, rough(delayMillisMax, random));
     }
@@ -60,7 +60,7 @@ final class CutLinks {
         };
     }
 
-    /** Loses those parts of a leader's log that are like this. */
+    /** Drops the append requests that match the predicate. */
     static void cutEntries(String from, String to, Predicate<AppendEntriesRequestProto> lost) {
         TROUBLES.put(new Link(from, to), (sender, receiver, message) -> {
             if (requestIn(message) instanceof AppendEntriesRequestProto request && lost.test(request)) {
@@ -69,7 +69,7 @@ final class CutLinks {
         });
     }
 
-    /** A vote that is asked for has none. */
+    /** Returns null for a vote request, whose arguments do not include the request. */
     private static Object requestIn(Object[] message) {
         return message.length < 2 ? null : message[1];
     }
@@ -78,7 +78,7 @@ final class CutLinks {
         TROUBLES.remove(new Link(from, to));
     }
 
-    /** Mends all links between these nodes. */
+    /** Restores all links between these nodes. */
     static void mendAll(Collection<String> nodes) {
         TROUBLES.keySet().removeIf(link -> nodes.contains(link.from) && nodes.contains(link.to));
         ANSWERS.keySet().removeIf(nodes::contains);

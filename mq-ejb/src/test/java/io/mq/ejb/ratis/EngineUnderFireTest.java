@@ -14,13 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three replicas, over the engine itself, with real files and real sockets, while links, disks and power fail, thread
- * pools are late and large entries go in pieces. A seed
- * decides what happens and in which order. The threads' timing decides the rest, so a seed that fails may pass when it is
- * run again: the steps that were taken are part of the failure.
+ * Runs three Ratis replicas with real files and sockets under link, disk and power failures, delayed thread pools and
+ * chunked large entries. A seed determines the faults and their order. Thread timing determines the rest, so a failing
+ * seed may pass on a rerun. The failure message therefore lists the steps.
  *
- * <p>{@code -Dmq.fire.seeds=N} runs another number of seeds, from {@code -Dmq.fire.first=N} on; {@code -Dmq.fire.seed=N}
- * runs that one alone.
+ * <p>{@code -Dmq.fire.seeds=N} sets the number of seeds, and {@code -Dmq.fire.first=N} the first seed.
+ * {@code -Dmq.fire.seed=N} runs a single seed.
  */
 @Tag("slow")
 class EngineUnderFireTest {
@@ -30,7 +29,7 @@ class EngineUnderFireTest {
 
     private static final long FIRST = Long.getLong("mq.fire.first", 1);
 
-    /** They mostly wait: for elections, and for the engine's threads to end. */
+    /** Seeds run concurrently because they mostly wait for elections and for Ratis threads to stop. */
     private static final int AT_ONCE = 8;
 
     @TempDir

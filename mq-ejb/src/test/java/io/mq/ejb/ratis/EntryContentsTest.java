@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A log of one entry, whose payload is apart. */
+/** Tests a log with one entry, whose payload is stored separately. */
 class EntryContentsTest {
 
     private static final Path CURRENT = Path.of("/raft/shards/group/current");
@@ -74,14 +74,14 @@ class EntryContentsTest {
                 .isFalse();
     }
 
-    /** What sends the log to a follower may have looked the entry up just before. */
+    /** The log appender may have looked up the entry just before it was purged. */
     @Test
     void payloadThatIsForgottenIsNoDamage() throws IOException {
         disk.delete(ENGINES_FILE);
         forgetIt();
         assertThatExceptionOfType(UncheckedIOException.class)
                 .isThrownBy(() -> contents.read(entry(ByteString.EMPTY), null))
-                .withMessageContaining("forgotten");
+                .withMessageContaining("has purged");
         assertThat(damages).isEmpty();
     }
 }

@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What producers were told of their commands, each of which has a text of its own and was submitted once. */
+/** Records the results that producers received. Each command has a unique text and is submitted once. */
 final class FireLedger {
 
-    /** By producer, in the order in which it was answered. Guarded by {@code this}. */
+    /** The commands of each producer, in acknowledgement order. Guarded by {@code this}. */
     private final Map<String, List<String>> acknowledged = new TreeMap<>();
 
-    /** Guarded by {@code this}. Of these nothing has happened, and nothing will. */
+    /** Commands that must never be applied. Guarded by {@code this}. */
     private final Set<String> refused = new HashSet<>();
 
-    /** Guarded by {@code this}. Whoever submitted them was told nothing, or something that no journal says. */
+    /** Commands with no result, or with a result that a journal must not return. Guarded by {@code this}. */
     private final List<String> strange = new ArrayList<>();
 
     synchronized void acknowledge(String producer, String command) {
@@ -39,7 +39,7 @@ final class FireLedger {
         return acknowledged.values().stream().mapToInt(List::size).sum();
     }
 
-    /** Compares what was told with what all replicas have applied in the end. */
+    /** Compares the recorded results with the commands that the replicas finally applied. */
     synchronized void verify(RecordingStateMachine machine) {
         assertThat(strange).as("answers that are none").isEmpty();
         List<String> applied = machine.applied();

@@ -15,18 +15,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Submits numbered commands to whoever says that it leads, and sometimes to another, until it is told to end. A few are
- * under way at the same time, all by way of the same replica: what goes by way of two has no order.
+ * Submits numbered commands until stopped, usually to the replica that claims to lead. Commands that are in flight
+ * together go through the same replica, because there is no ordering across replicas.
  */
 final class FireProducer extends Thread {
 
     private static final int AT_ONCE_MAX = 8;
     private static final int IDLE_MILLIS = 20;
 
-    /** So few have their payloads apart, since the machines remember all of them. */
+    /** Large payloads are rare, because the state machines keep all of them in memory. */
     private static final int LARGE_ONE_IN = 30;
 
-    /** Far longer than it takes an isolated leader to give up. */
+    /** Far longer than an isolated leader takes to step down. */
     private static final int ANSWER_SECONDS_MAX = 40;
 
     private final String producer;
@@ -44,7 +44,7 @@ final class FireProducer extends Thread {
         this.random = random;
     }
 
-    /** Returns when all that was submitted is answered. */
+    /** Returns when every submitted command has a result. */
     void end() throws InterruptedException {
         isOver = true;
         join();
@@ -74,12 +74,12 @@ final class FireProducer extends Thread {
         try {
             return replica.info().isLeader();
         } catch (RuntimeException e) {
-            // It is ending.
+            // The replica is shutting down.
             return false;
         }
     }
 
-    /** Whether any of a few commands was acknowledged. */
+    /** Submits a few commands, and returns whether any was acknowledged. */
     private boolean submitTo(Replica target) {
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         int count = 1 + random.nextInt(AT_ONCE_MAX);

@@ -20,10 +20,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** What befalls three replicas while producers are at work, step by step, and what must hold when all is well again. */
+/** Injects a sequence of faults into three replicas while producers run, and checks the invariants after recovery. */
 final class FireSchedule {
 
-    /** Short, so that there are many elections; under load, some that no step has asked for. */
+    /** A short timeout causes many elections, including unplanned ones under load. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(250);
 
     private static final int ROUNDS = 3;
@@ -32,13 +32,13 @@ final class FireSchedule {
     private static final int APPEND_DELAY_MILLIS_MAX = 1_000;
     private static final int PRODUCERS = 2;
 
-    /** For a leader, and for all to have what it has. */
+    /** The time allowed to elect a leader and for all replicas to catch up. */
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-    /** For a command, where there is a leader. */
+    /** The time allowed for a command while there is a leader. */
     private static final Duration PROGRESS_MAX = Duration.ofSeconds(2);
 
-    /** Some stand twice, so that they are drawn as often as what they undo. */
+    /** Some recovery steps appear twice, so that they are drawn as often as the faults that they undo. */
     private enum Step {
         CUT,
         CUT_BOTH_WAYS,
@@ -74,13 +74,13 @@ final class FireSchedule {
     private final List<String> steps = new ArrayList<>();
     private final long begin = System.nanoTime();
 
-    /** Of each life of each replica. */
+    /** One state machine for each start of each replica. */
     private final List<RecordingStateMachine> lives = new ArrayList<>();
 
-    /** The last that a replica was known to be in before it ended. */
+    /** The last known term of each replica before it stopped. */
     private final Map<String, Long> terms = new HashMap<>();
 
-    /** How often it was tried to have a command acknowledged when all was well. */
+    /** The number of attempts to get a command acknowledged after recovery. */
     private int attempts;
 
     private FireSchedule(ReplicaGroup group, List<String> ids, Random random) {
@@ -90,11 +90,7 @@ final class FireSchedule {
         group.running().forEach(each -> lives.add(each.machine()));
     }
 
-    /**
-     * Runs the schedule of a seed.
-     *
-     * @return how many commands were acknowledged
-     */
+    /** Runs the schedule of a seed, and returns the number of acknowledged commands. */
     static int run(long seed, Path directory) throws Exception {
         List<String> ids = List.of(seed + "a", seed + "b", seed + "c");
         try (ReplicaGroup group = ReplicaGroup.start(directory, ids, ELECTION_TIMEOUT)) {
@@ -148,7 +144,7 @@ final class FireSchedule {
     // --- steps ---
 
     private void take(Step step) throws IOException {
-        // Drawn in any case, so that what was found to be the case changes nothing of what comes later.
+        // Always draw these values, so that later steps do not depend on the observed state.
         String one = ids.get(random.nextInt(ids.size()));
         String other = ids.get((ids.indexOf(one) + 1 + random.nextInt(ids.size() - 1)) % ids.size());
         int delayMillisMax = 1 << random.nextInt(10);
@@ -251,7 +247,7 @@ final class FireSchedule {
         }
     }
 
-    /** For up to several elections. */
+    /** The delay can span several elections. */
     private void delayAppends(List<Replica> replicas, Random own) throws IOException {
         for (Replica each : replicas) {
             int millis = own.nextInt(APPEND_DELAY_MILLIS_MAX);
@@ -266,7 +262,7 @@ final class FireSchedule {
             note("submit a large entry to %s", id);
             String text = "large:" + steps.size() + " ".repeat(ReplicaGroup.LARGE_ENTRY_BYTES);
             String remembered = RecordingStateMachine.remembered(text);
-            // Each is a producer of its own, since they have no order.
+            // The commands are unordered, so each counts as a separate producer.
             var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
         }
     }
@@ -296,14 +292,14 @@ final class FireSchedule {
             int torn = cut.getValue().restoreTorn(own);
             note("  %s has torn %d bytes", cut.getKey(), torn);
         }
-        // Their links were cut to keep what they do meanwhile from the others, who may be cut off nevertheless.
+        // The links were cut to hide the replicas' last actions from the others. This also undoes earlier cuts.
         well.forEach(each -> ids.forEach(other -> {
             CutLinks.mend(each.id(), other);
             CutLinks.mend(other, each.id());
         }));
     }
 
-    /** One that is not running, or whose log has failed. */
+    /** Starts one replica that is stopped or whose log has failed. */
     private void startOne() throws IOException {
         for (String id : ids) {
             if (running(id).stream().noneMatch(each -> each.journal().isHealthy())) {
@@ -322,7 +318,7 @@ final class FireSchedule {
         assertThat(term).as("term of %s after its restart", id).isGreaterThanOrEqualTo(terms.get(id));
     }
 
-    // --- the end ---
+    // --- recovery and verification ---
 
     private void makeWell() throws IOException {
         note("all is well");
@@ -331,12 +327,12 @@ final class FireSchedule {
         startWhatHasFailed();
     }
 
-    /** A replica whose log fails later than that, by what was under way, is started again as an operator would. */
+    /** An operation that was in flight can still fail a log. That replica is restarted, as an operator would do. */
     private void awaitProgress() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).until(() -> {
             startWhatHasFailed();
             reopenWhereDue();
-            // Whoever has failed meanwhile may be the one without whom there is no leader.
+            // A replica that has failed in the meantime may be needed to elect a leader.
             Optional<Replica> leader = ReplicaGroup.leaderNow(group.running());
             return leader.isPresent()
                     && leader.get()
@@ -357,7 +353,7 @@ final class FireSchedule {
         }
     }
 
-    /** What a node does for its replica several times a second. */
+    /** Simulates the node's periodic replica maintenance. */
     private void reopenWhereDue() throws IOException {
         for (Replica each : group.running()) {
             Optional<String> why = each.shard().whyToReopen();
@@ -370,7 +366,7 @@ final class FireSchedule {
 
     private void awaitAgreement() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
-            // One whose forces fail may have had nothing to force until now.
+            // A replica with failing fsyncs may have had nothing to fsync until now.
             startWhatHasFailed();
             reopenWhereDue();
             assertThat(group.running().stream()

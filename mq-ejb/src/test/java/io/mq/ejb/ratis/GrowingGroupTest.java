@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A single node's checkpoint becomes where its log begins, and others take it over before they become replicas. */
+/** Tests a Raft log that starts at a standalone node's checkpoint, which other nodes fetch before they join. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class GrowingGroupTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** What the single node has applied before there was a cluster. */
+    /** The position that the standalone node had applied before it formed the cluster. */
     private static final LogPosition BEFORE = LogPosition.of(1000);
 
     @TempDir
@@ -51,7 +51,7 @@ class GrowingGroupTest {
 
         @Override
         public void changed() {
-            // Nobody asked.
+            // The test ignores this event.
         }
 
         @Override
@@ -136,7 +136,7 @@ class GrowingGroupTest {
         assertThat(first.shard().status().voters()).containsExactlyInAnyOrder("a", "b", "c.2");
     }
 
-    /** Of which the leader knows no more than that it does not answer, until its next life has taken over everything. */
+    /** The leader sees the former replica as unresponsive until its replacement has caught up. */
     @Test
     void nextLifeAtTheAddressOfTheFormerOneTakesItsPlace() throws IOException {
         group.join(group.start("b", LogPosition.START, new Fetching()));
@@ -147,7 +147,7 @@ class GrowingGroupTest {
         slow.taking = Duration.ofSeconds(4);
         Replica next = group.startInPlaceOf("c.1", "c.2", slow);
         next.shard().await();
-        // As where a node is there again.
+        // A node does this when a peer becomes reachable again.
         first.reconnect("c.1");
         assertThat(first.membership().add("c.2", next.node().self().getAddress(), Optional.of("c.1"), 3))
                 .succeedsWithin(SOON);
@@ -185,7 +185,7 @@ class GrowingGroupTest {
         Replica second = group.start("b", LogPosition.START, new Fetching());
         group.join(second);
         group.join(group.start("c", LogPosition.START, new Fetching()));
-        // A transfer has a second, which a busy machine may exceed.
+        // A busy machine can exceed the one-second transfer timeout.
         await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> {

@@ -23,7 +23,7 @@ class LargeEntriesTest {
     private static final Path DIRECTORY = Path.of("/raft/large/0");
     private static final int ENTRY_BYTES_MAX = 100;
 
-    /** Three pieces. */
+    /** This content needs three chunks. */
     private static final ByteString LARGE = ByteString.copyFromUtf8("0123456789".repeat(250_000));
 
     private final ByteString client = ClientId.randomId().toByteString();
@@ -58,7 +58,7 @@ class LargeEntriesTest {
                 .build();
     }
 
-    /** A large entry as the log has it. */
+    /** Stores a large entry, and returns its placeholder in the log. */
     private LogEntryProto kept(long index) throws IOException {
         return entries.keep(request(entry(index, LARGE))).getEntries(0);
     }
@@ -98,7 +98,7 @@ class LargeEntriesTest {
         assertThatIOException()
                 .isThrownBy(() -> follower.keep(request(pieces.get(2))))
                 .withMessageContaining("missing");
-        // The leader begins anew.
+        // The leader starts again from the first chunk.
         assertThat(follower.keep(request(pieces.get(0))).getEntriesList()).isEmpty();
         assertThat(follower.keep(request(pieces.get(1))).getEntriesList()).isEmpty();
         assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(standIn));
@@ -129,7 +129,7 @@ class LargeEntriesTest {
         assertThat(follower.content(standIn)).isEqualTo(LARGE);
     }
 
-    /** The log may have its entry on the disk at any moment from then on. */
+    /** Once the content is stored, its placeholder can become durable at any moment. */
     @Test
     void whatIsKeptSurvivesAPowerCut() throws IOException {
         LogEntryProto standIn = kept(1);
@@ -162,7 +162,7 @@ class LargeEntriesTest {
         assertThat(entries.bytes()).isEqualTo(LARGE.size());
     }
 
-    /** After a restart nobody knows their indexes. None is later than the log's last of then. */
+    /** After a restart the files' indexes are unknown, but none exceeds the log's last index at that time. */
     @Test
     void whatIsFoundIsDeletedOnceTheLogOfThenIsForgotten() throws IOException {
         kept(1);
@@ -174,7 +174,7 @@ class LargeEntriesTest {
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
-    /** As where a node was killed when it had the content, and its log had no stand-in yet. */
+    /** Simulates a node that was killed after it stored the content, but before it logged the placeholder. */
     @Test
     void whatIsFoundAndSentAgainIsKeptAsLongAsItsEntry() throws IOException {
         LogEntryProto standIn = kept(11);

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** By itself the engine takes 4 MiB at once: its log fails, or its leader falls, where an entry is larger. */
+/** By default Ratis accepts 4 MiB at once. A larger entry would fail the log or depose the leader. */
 @Tag("slow")
 class LargestEntryTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** A message as large as any setting permits, and what surrounds it. */
+    /** The largest message that any setting permits, plus overhead. */
     private static final int LARGEST = Math.toIntExact(LimitSettings.MESSAGE_BYTES_LARGEST) + (128 << 10);
 
-    /** More than a node's log takes into its files where the node permits no large messages. */
+    /** Too large for the segment files of a node that permits no large messages. */
     private static final int LARGE = 6 << 20;
 
     private static final int OVERHEAD_BYTES = 5;
 
-    /** All replicas have their copies of the largest entries in one heap, whose collection stops them for a second or two. */
+    /** All replicas keep copies of the largest entries in one heap, so GC pauses last a second or two. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
     @TempDir
@@ -63,7 +63,7 @@ class LargestEntryTest {
         }
     }
 
-    /** One node is restarted with a lower limit, takes what the others permit, and leads them. */
+    /** A node restarts with a lower limit, replicates the larger entries of the others, and then becomes leader. */
     @Test
     void isReadAndSentOnUnderAnyLimit() throws IOException {
         try (ReplicaGroup group = ReplicaGroup.start(directory, permitting(LARGE))) {

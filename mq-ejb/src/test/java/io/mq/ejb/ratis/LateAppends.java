@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Has the common pool be late for one replica. Ratis chains a follower's appends on that pool, and this puts a link into the chain.
- * To block the pool itself would delay every test in the process, and none on two cores, where the JDK does not use it.
+ * Simulates a slow common pool for one replica. Ratis chains a follower's appends on that pool, and this class inserts
+ * a future into the chain. Blocking the pool itself would delay every test in the process, and would have no effect on
+ * two cores, where the JDK does not use it.
  */
 final class LateAppends {
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A real follower that has accepted an append and not logged it yet. The test plays the leaders and candidates. */
+/** Tests a real follower that has accepted an append but not logged it yet. The test acts as leaders and candidates. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LateAppendsTest {
@@ -115,7 +115,7 @@ class LateAppendsTest {
                 .build());
     }
 
-    /** The first mebibyte of an entry of 17. */
+    /** Returns the first 1 MiB chunk of a 17 MiB entry. */
     private static LogEntryProto firstPiece(long term, long index) {
         ByteString standIn = ByteString.copyFrom(
                 ByteBuffer.allocate(8).putInt(17 << 20).putInt(1).flip());
@@ -159,7 +159,7 @@ class LateAppendsTest {
         assertThat(follower.machine().applied()).containsExactly("obsolete", "committed", "committed");
     }
 
-    /** The old leader would commit the entry by this follower's reply, and the new one would not have it. */
+    /** Otherwise the old leader could commit the entry with this follower's reply, while the new leader lacks it. */
     @Test
     void followerTakesNoPartInAnElectionBeforeItsLogHasWhatItWillAcknowledge() throws IOException {
         LateAppends.holdUntil(follower, pool);

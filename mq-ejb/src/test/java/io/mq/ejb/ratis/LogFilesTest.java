@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a power cut and a bad disk leave of a log that the engine has written. */
+/** Tests the recovery of a Ratis log after power failures and disk corruption. */
 @Tag("slow")
 class LogFilesTest {
 
@@ -37,10 +37,10 @@ class LogFilesTest {
     private static final Path CURRENT = LOGS.resolve("shard").resolve("current");
     private static final Path OPEN = CURRENT.resolve("log_inprogress_0");
 
-    /** What the file is preallocated with behind the last entry. */
+    /** The number of preallocated zero bytes after the last entry. */
     private static final int ZEROS = 8 << 10;
 
-    /** Several sectors long, so that one in the middle of it can be missing. */
+    /** Spans several sectors, so that a middle sector can be missing. */
     private static final String LONG = "long" + "x".repeat(3000);
 
     private static final List<String> SUBMITTED = List.of("first", "second", LONG, "third", "last");
@@ -48,7 +48,7 @@ class LogFilesTest {
     @TempDir
     private static Path written;
 
-    /** The file that the engine has left, and where each entry in it begins, and the end. */
+    /** The contents of the segment file that Ratis wrote. */
     private static byte[] log;
 
     private static List<Integer> entries;
@@ -87,7 +87,7 @@ class LogFilesTest {
         return found;
     }
 
-    /** Where an entry begins; the last is 1. */
+    /** Returns the start position of an entry, counting backwards from 1 for the last entry. */
     private static int fromTheEnd(int number) {
         return entries.get(entries.size() - 1 - number);
     }
@@ -104,7 +104,7 @@ class LogFilesTest {
         return entries.get(entries.indexOf(beginOf(text)) + 1);
     }
 
-    /** The log up to a place, and zeros behind it. */
+    /** Returns the log up to the position, followed by zeros. */
     private static byte[] upTo(int position) {
         return Arrays.copyOf(Arrays.copyOf(log, position), position + ZEROS);
     }
@@ -200,13 +200,13 @@ class LogFilesTest {
         for (int position = entries.get(0); position < fromTheEnd(1); position++) {
             assertRefused(flipped(upTo(log.length), position), position);
             assertRefused(flipped(log, position), position);
-            // The length of a short entry goes past the end then.
+            // This bit makes the length of a short entry point past the end.
             assertRefused(flipped(upTo(log.length), position, 0x80), position);
             assertRefused(flipped(log, position, 0x80), position);
         }
     }
 
-    /** It may have been acknowledged: nothing of it is missing. But for one that ends with what looks like a tear. */
+    /** A complete entry may have been acknowledged. The test skips an entry whose end looks like a torn write. */
     @Test
     void flippedBitOfTheLastEntryIsRefused() {
         int end = endOf(LONG);
@@ -261,7 +261,7 @@ class LogFilesTest {
         assertRefused(upTo(endOf(LONG) - 10), endOf(LONG) - 10);
     }
 
-    /** A process that was killed leaves what it wrote to the operating system, and the engine takes it for forced. */
+    /** A killed process leaves its writes in the page cache, and Ratis assumes that they were fsynced. */
     @Test
     void whatTheEngineWillHoldToBeOnDiskIsForced() throws IOException {
         prepareUnforced(upTo(log.length));
@@ -277,7 +277,7 @@ class LogFilesTest {
         new LogFiles(disk).prepare(LOGS);
     }
 
-    /** What the engine leaves where the disk was full when it noted a vote. */
+    /** Ratis leaves an empty file if the disk is full when it records a vote. */
     @Test
     void nodeThatDoesNotKnowWhatItHasVotedIsRefused() throws IOException {
         Path votes = CURRENT.resolve("raft-meta");
@@ -286,7 +286,7 @@ class LogFilesTest {
         put(votes, new byte[0]);
         assertThatIOException()
                 .isThrownBy(() -> prepare(log))
-                .withMessageContaining("what it has voted")
+                .withMessageContaining("lost the record of its vote")
                 .withMessageContaining("empty data directory");
     }
 

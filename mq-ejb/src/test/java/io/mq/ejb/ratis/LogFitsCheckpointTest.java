@@ -16,7 +16,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which files of a log stay when it is opened beside a checkpoint of entry 25, in term 3. */
+/** Tests which segment files remain when a log is opened with a checkpoint at entry 25 of term 3. */
 class LogFitsCheckpointTest {
 
     @TempDir
@@ -61,7 +61,7 @@ class LogFitsCheckpointTest {
         assertThat(remaining()).isEmpty();
     }
 
-    /** The replica may have acknowledged them. */
+    /** The replica may have acknowledged these entries. */
     @Test
     void entriesThatALeaderHasAppendedToSuchALogStay() throws IOException {
         file(20, 25, 2);
@@ -75,7 +75,7 @@ class LogFitsCheckpointTest {
         file(40, 49, 3);
         assertThatThrownBy(this::remaining)
                 .isInstanceOf(DamagedLogException.class)
-                .hasMessageContainingAll("log_40-49", "goes on at entry 40", LogFiles.ADVICE);
+                .hasMessageContainingAll("log_40-49", "continues at entry 40", LogFiles.ADVICE);
         assertThat(disk.list(current)).hasSize(2);
     }
 }

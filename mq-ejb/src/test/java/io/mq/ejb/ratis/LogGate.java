@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.statemachine.StateMachine;
 
-/** Stands before each force of a replicated log's files: holds it, or has it fail. */
+/** Intercepts each fsync of a Raft log, to block it or make it fail. */
 final class LogGate implements StateMachine.DataApi {
 
     private final Semaphore arrivals = new Semaphore(0);
@@ -13,30 +13,30 @@ final class LogGate implements StateMachine.DataApi {
     /** Guarded by {@code this}. */
     private boolean isOpen = true;
 
-    /** Guarded by {@code this}. How many forces fail from now on. */
+    /** The number of upcoming fsyncs that fail. Guarded by {@code this}. */
     private int failures;
 
     /** Guarded by {@code this}. */
     private int waiting;
 
-    /** From now on, forces wait. */
+    /** Blocks all later fsyncs. */
     synchronized void shut() {
         isOpen = false;
         arrivals.drainPermits();
     }
 
-    /** Lets those that wait go on, and all later ones. */
+    /** Releases the blocked fsyncs, and lets later ones pass. */
     synchronized void open() {
         isOpen = true;
         notifyAll();
     }
 
-    /** From now on, forces fail. */
+    /** Makes all later fsyncs fail. */
     synchronized void breakDown() {
         failures = Integer.MAX_VALUE;
     }
 
-    /** The next force fails, and those after it do not. */
+    /** Makes only the next fsync fail. */
     synchronized void failNext() {
         failures = 1;
     }
@@ -45,17 +45,17 @@ final class LogGate implements StateMachine.DataApi {
         return failures == 0;
     }
 
-    /** Waits until one more force has come to the shut gate. */
+    /** Waits until another fsync reaches the closed gate. */
     void awaitArrival() {
         arrivals.acquireUninterruptibly();
     }
 
-    /** Whether somebody waits at the shut gate, so that nothing is being forced. */
+    /** Returns whether an fsync is blocked at the gate, which implies that none is running. */
     synchronized boolean isHolding() {
         return waiting > 0;
     }
 
-    /** {@inheritDoc} Called by the thread that forces. */
+    /** {@inheritDoc} Runs on the thread that performs the fsync. */
     @Override
     public synchronized CompletableFuture<Void> flush(long index) {
         if (!isOpen) {

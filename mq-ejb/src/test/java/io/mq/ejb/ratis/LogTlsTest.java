@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With certificates, nobody comes to the log who has none of the nodes' authority. */
+/** Checks that with TLS, the Raft port accepts only certificates from the cluster's CA. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LogTlsTest {
@@ -59,7 +59,7 @@ class LogTlsTest {
         foreign = foreignAuthority.certificatesOfStranger(ours.orElseThrow());
     }
 
-    /** Whether somebody with these certificates is told by a replica what it keeps. */
+    /** Returns whether the replica responds to a client with these certificates. */
     private static boolean isAnswered(RaftPeer replica, Optional<LiveCertificates> certificates) throws IOException {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A fourth replica that has everything, and no vote. */
+/** Tests a fourth replica that has all data but does not vote. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ObserverTest {
@@ -60,7 +60,7 @@ class ObserverTest {
         acknowledged.add(text);
     }
 
-    /** What a node does for its replica several times a second. */
+    /** Simulates the node's periodic replica maintenance. */
     private static void upkeep(Replica replica) throws IOException {
         if (replica.shard().whyToReopen().isPresent()) {
             replica.shard().reopen();
@@ -76,7 +76,7 @@ class ObserverTest {
         });
     }
 
-    /** One of those that vote from the start. */
+    /** Returns a follower that is one of the initial voters. */
     private Replica followerOf(Replica leader) {
         return group.othersThan(leader).stream()
                 .filter(each -> firstVoters.contains(each.id()))
@@ -98,7 +98,7 @@ class ObserverTest {
         ShardStatus status = group.leader().shard().status();
         assertThat(status.voters()).containsExactlyElementsOf(firstVoters);
         assertThat(status.observers()).containsExactly("d");
-        // Two of three suffice, as if there were no fourth.
+        // Two of three voters are a majority, because the observer does not count.
         group.stop(observer);
         group.stop(group.othersThan(group.leader()).get(0));
         publish("without it");
@@ -114,7 +114,7 @@ class ObserverTest {
         assertThat(observer.journal().isHealthy()).isTrue();
     }
 
-    /** Until its log is opened anew, it runs as the voter that it was, and finds out that it is none. */
+    /** A demoted replica acts as a voter until its log is reopened, and learns of the demotion in an election. */
     @Test
     void isOpenedAgainWhereItStoodForElection() throws IOException {
         Replica leader = group.leader();
@@ -150,13 +150,13 @@ class ObserverTest {
         assertAgreement("led by another voter");
         assertThat(group.leader()).isNotSameAs(other);
         assertThat(other.shard().isOpen()).isTrue();
-        // Both that vote are needed now.
+        // Both remaining voters are needed until the old leader returns.
         Replica again = group.start(leader.id(), LogPosition.START);
         assertAgreement("all again");
         assertThat(again.shard().status().voters()).contains("d").doesNotContain(other.id());
     }
 
-    /** The engine would not have it vote, and without its vote nobody would lead here. */
+    /** Ratis alone would not let this replica vote, and no leader can be elected here without its vote. */
     @Test
     void votesWhereItWasGivenTheVoteBeforeItWasOpenedAsAnObserver() throws IOException {
         Replica late = group.start("e");
@@ -176,7 +176,7 @@ class ObserverTest {
         assertAgreement("led by one that it voted for");
     }
 
-    /** It goes by the vote that it had, and hears of its loss from those that it asks for theirs. */
+    /** The replica still acts as a voter, and learns of its demotion when it requests votes. */
     @Test
     void isOpenedAgainWhereItWasAwayWhenItLostItsVote() throws IOException {
         awaitObserver(observer);
@@ -213,7 +213,7 @@ class ObserverTest {
         assertAgreement("two of three again");
     }
 
-    /** The engine does not open a log while it is asked something. */
+    /** Ratis cannot open a log while it receives requests for that log. */
     @Test
     void isOpenedAgainWhileOthersGoOnSending() throws Exception {
         awaitObserver(observer);

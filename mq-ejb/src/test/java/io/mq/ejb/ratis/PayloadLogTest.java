@@ -21,7 +21,7 @@ class PayloadLogTest {
     private static final Path DIRECTORY = Path.of("/raft/payloads/0");
     private static final int PAYLOAD_BYTES = 1500;
 
-    /** Each file takes three payloads. */
+    /** Each file holds three payloads. */
     private static final int FILE_BYTES = 3 * PAYLOAD_BYTES;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -87,7 +87,7 @@ class PayloadLogTest {
         assertThat(log.bytes()).isEqualTo(2 * PAYLOAD_BYTES);
     }
 
-    /** The trace has new files, files that are written over and files that are deleted. */
+    /** The trace creates, overwrites and deletes files. */
     @Test
     void powerCutAtAnyOperationLeavesWhatWasAnswered() throws IOException {
         Random random = new Random(31);
@@ -171,7 +171,7 @@ class PayloadLogTest {
         assertHas(open(disk), 8, 8);
     }
 
-    /** Encryption begins with a restart, and nothing from before is to stay. */
+    /** Encryption is enabled by a restart, and no earlier plaintext may remain. */
     @Test
     void filesOfAnEarlierProcessAreNeitherAddedToNorUsedAgain() throws IOException {
         append(1, 1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three replicas whose entries are large enough to have their payloads apart from the engine's files. */
+/** Tests three replicas with entries whose payloads are large enough to be stored outside the Ratis segment files. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class PayloadsApartTest {
@@ -39,7 +39,7 @@ class PayloadsApartTest {
     private final List<String> submitted = new ArrayList<>();
     private ReplicaGroup group;
 
-    /** Of a node that may go back to a version that knows no payload log. */
+    /** Simulates a node that may still be downgraded to a version without a payload log. */
     private static final class KeepingThemWhole implements ShardEvents {
 
         @Override
@@ -49,7 +49,7 @@ class PayloadsApartTest {
 
         @Override
         public void changed() {
-            // Nobody asked.
+            // The test ignores this event.
         }
 
         @Override

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** What a power cut leaves of the files of a replica that runs, and puts in their place when it has ended. */
+/** Simulates a power failure. Copies the files of a running replica, and restores the copy after the replica stops. */
 final class PowerCut {
 
-    /** The engine holds it by a lock, and not by its being there. */
+    /** Ratis relies on locking this file, not on its existence. */
     private static final String LOCK = "in_use.lock";
 
     private final Path files;
@@ -29,7 +29,7 @@ final class PowerCut {
         this.image = image;
     }
 
-    /** Keeps what is on disk now. Nothing may be being forced meanwhile; votes may be. */
+    /** Copies the current files. No log fsync may be running, but votes may be written concurrently. */
     static PowerCut of(Path files) throws IOException {
         PowerCut cut = new PowerCut(files, files.resolveSibling(files.getFileName() + ".image"));
         while (true) {
@@ -43,17 +43,13 @@ final class PowerCut {
         }
     }
 
-    /** Once the replica has ended: it has written more by then, none of which there has been. */
+    /** Discards everything that was written after the copy. The replica must have stopped. */
     void restore() throws IOException {
         delete(files);
         Files.move(image, files);
     }
 
-    /**
-     * As {@link #restore()}, and has the log end with the first bytes of another entry.
-     *
-     * @return how many; 0 where there was no entry yet
-     */
+    /** Like {@link #restore()}, but appends a torn entry. Returns its length, or 0 if the log has no entries. */
     int restoreTorn(Random random) throws IOException {
         restore();
         for (Path file : filesIn(files)) {
@@ -64,7 +60,7 @@ final class PowerCut {
         return 0;
     }
 
-    /** What was being written is made of the last entry: whatever it was, it has the form of one. */
+    /** Uses a prefix of the last entry as the torn write, because it has a valid format. */
     private static int tear(Path file, Random random) throws IOException {
         byte[] content = Files.readAllBytes(file);
         SegmentFrames frames = new SegmentFrames(content);
@@ -81,7 +77,7 @@ final class PowerCut {
         int written = 1 + random.nextInt(entry.length - Integer.BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(entry, 0, written), end);
-            // As if it had been preallocated, also where the copy is older than that.
+            // Add preallocated zeros, in case the copy was taken before the preallocation.
             channel.write(ByteBuffer.wrap(new byte[entry.length]), end + written);
         }
         return written;

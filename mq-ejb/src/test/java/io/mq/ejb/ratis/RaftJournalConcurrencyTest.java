@@ -22,7 +22,7 @@ class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private int journals;
 
-    /** Each takes an election. */
+    /** Each attempt needs an election. */
     @Override
     protected int closingAttempts() {
         return 4;

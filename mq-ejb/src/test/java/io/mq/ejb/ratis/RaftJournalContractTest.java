@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RaftJournalContractTest extends JournalContract {
 
-    /** One entry under way, so that what comes later waits in the journal. */
+    /** Allows one entry in flight, so that later commands queue in the journal. */
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(16 << 10, 4 << 10, 10_000, 1);
 
     private final LogGate gate = new LogGate();

@@ -10,7 +10,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.junit.jupiter.api.Test;
 
-/** Settings of the engine whose absence no other test can see: a process does not survive to tell of a power cut. */
+/** Checks Ratis settings whose absence other tests cannot detect, such as those that matter only in a power failure. */
 class RatisPropertiesTest {
 
     private final RaftProperties properties = properties(1);
@@ -36,20 +36,20 @@ class RatisPropertiesTest {
         assertThat(Log.forceSyncNum(properties)).isPositive();
     }
 
-    /** Or a power cut could leave an entry without it. */
+    /** Otherwise a power failure could leave an entry without its payload. */
     @Test
     void noEntryIsWrittenBeforeItsPayloadIsForced() {
         assertThat(Log.StateMachineData.sync(properties)).isTrue();
     }
 
-    /** Or a node with many of them would need a heap of its own for each. */
+    /** Otherwise the required heap would grow with the number of shards. */
     @Test
     void shardsShareWhatLogsKeepInMemory() {
         assertThat(16 * Log.segmentCacheSizeMax(properties(16)).getSize())
                 .isLessThanOrEqualTo(Log.segmentCacheSizeMax(properties).getSize());
     }
 
-    /** Each may be as large as the largest entry, and a follower that follows up has all of them in memory. */
+    /** Each append can be as large as the largest entry, and a follower that catches up holds all of them in memory. */
     @Test
     void aLeaderSendsFewAppendsAtOnce() {
         assertThat(GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties))

@@ -34,20 +34,20 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** Three replicas of a shard in one process, each with files of its own, talking over the loopback interface. */
+/** Runs three replicas of a shard in one process, each with its own files, connected over the loopback interface. */
 final class ReplicaGroup implements Closeable {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
 
-    /** Too large for the log's files under {@link #CONFIG}, so that followers get it in pieces. */
+    /** Too large for the segment files under {@link #CONFIG}, so that followers receive the entry in chunks. */
     static final int LARGE_ENTRY_BYTES = Payloads.BYTES_MAX + 1;
 
-    /** A journal over such a log, as if another node with a higher limit had proposed the entries. */
+    /** Permits such entries in the journal, as if a node with a higher limit had proposed them. */
     private static final RaftJournalConfig WITH_LARGE_ENTRIES = new RaftJournalConfig(4 << 20, 64 << 10, 16 << 20, 4);
 
     /**
-     * Tests hold on to a leader, which steps down after twice this without an answer. A node's default is too short for that
-     * where other tests share the processors.
+     * Tests rely on a stable leader, which steps down after twice this time without a response. The default is too
+     * short when other tests share the CPUs.
      */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -66,7 +66,7 @@ final class ReplicaGroup implements Closeable {
     private final boolean isPassingOn;
     private final Map<String, Replica> running = new ConcurrentSkipListMap<>();
 
-    /** A running member; its machine has applied what is in its log, from its checkpoint on. */
+    /** A running member. Its state machine has applied the log entries after its checkpoint. */
     record Replica(
             String id,
             LogGate gate,
@@ -77,19 +77,21 @@ final class ReplicaGroup implements Closeable {
             RecordingStateMachine machine,
             Figures figures) {
 
-        /** With a gate that is shut: whether all is forced, or what is not waits at the gate. */
+        /** Returns whether all entries are either fsynced or blocked at the gate. The gate must be closed. */
         boolean isForcingNothing() throws IOException {
             RaftLog log = division().getRaftLog();
             try {
                 TermIndex last = log.getLastEntryTermIndex();
                 return gate.isHolding() || last == null || last.getIndex() <= log.getFlushIndex();
             } catch (IllegalStateException e) {
-                // It has ended.
+                // The replica has stopped.
                 return true;
             }
         }
 
-        /** What it says to others comes later than its memory of the term, and no earlier than this. */
+        /**
+         * Returns the persisted term. It can lag the term in memory, but not a term that was sent to other replicas.
+         */
         long termOnDisk() {
             try {
                 return division()
@@ -102,7 +104,7 @@ final class ReplicaGroup implements Closeable {
             }
         }
 
-        /** Waits for what the engine writes of its own after a command. */
+        /** Waits for the internal entries that Ratis writes after a command. */
         void awaitQuiet() {
             AtomicLong last = new AtomicLong(-1);
             await().atMost(SOON).during(Duration.ofMillis(300)).until(() -> {
@@ -111,7 +113,7 @@ final class ReplicaGroup implements Closeable {
             });
         }
 
-        /** What the log has on the disk. */
+        /** Returns the log's size on disk. */
         long logBytes() throws IOException {
             Path current =
                     division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
@@ -137,7 +139,7 @@ final class ReplicaGroup implements Closeable {
         }
     }
 
-    /** What a replica's journal tells of itself. */
+    /** Records the statistics that a replica's journal reports. */
     static final class Figures implements JournalListener {
 
         final AtomicLong commands = new AtomicLong();
@@ -178,13 +180,13 @@ final class ReplicaGroup implements Closeable {
         this.isPassingOn = isPassingOn;
     }
 
-    /** {@link CutLinks} and {@link SendFailures} know replicas by their ids alone, so each group has its own. */
+    /** Each group needs unique ids, because {@link CutLinks} and {@link SendFailures} identify replicas only by id. */
     private static List<String> newIds() {
         int group = GROUPS.incrementAndGet();
         return List.of("a" + group, "b" + group, "c" + group);
     }
 
-    /** A group that nobody is in yet. */
+    /** Creates a group without members. */
     static ReplicaGroup empty(Path directory) {
         return new ReplicaGroup(directory, new TreeMap<>(), Optional.empty(), ELECTION_TIMEOUT, CONFIG, false);
     }
@@ -197,7 +199,7 @@ final class ReplicaGroup implements Closeable {
         return start(directory, newIds(), certificates, ELECTION_TIMEOUT, CONFIG, false);
     }
 
-    /** @param ids which no other group of this process has, where it is to have links of its own */
+    /** Starts a group. Its ids must be unique in this process if its links are to be cut independently. */
     static ReplicaGroup start(Path directory, List<String> ids, Duration electionTimeout) throws IOException {
         return start(directory, ids, Optional.empty(), electionTimeout, CONFIG, false);
     }
@@ -206,7 +208,7 @@ final class ReplicaGroup implements Closeable {
         return start(directory, newIds(), Optional.empty(), ELECTION_TIMEOUT, config, false);
     }
 
-    /** Members of this one pass what is submitted to them on to the one that leads. */
+    /** Starts a group whose followers forward proposals to the leader. */
     static ReplicaGroup startPassingOn(Path directory, RaftJournalConfig config, Duration electionTimeout)
             throws IOException {
         return start(directory, newIds(), Optional.empty(), electionTimeout, config, true);
@@ -232,7 +234,7 @@ final class ReplicaGroup implements Closeable {
         return group;
     }
 
-    /** Starts the first member, which waits for no leader before it stands for election. */
+    /** Starts the first member, which begins an election immediately. */
     Replica form(String id, LogPosition checkpoint) throws IOException {
         Replica first = start(id, checkpoint);
         first.shard().form();
@@ -245,10 +247,10 @@ final class ReplicaGroup implements Closeable {
         join(replica, Integer.MAX_VALUE);
     }
 
-    /** The same, as an observer where there are so many voters. */
+    /** Adds a replica that has no log yet. It becomes an observer if the group already has {@code votersMax} voters. */
     void join(Replica replica, int votersMax) throws IOException {
         replica.shard().await();
-        // Whoever leads may be deposed by a slow machine before it has done so.
+        // On a slow machine the leader may be deposed before it has added the replica.
         await().atMost(SOON).ignoreExceptions().until(() -> {
             leader().membership()
                     .add(replica.id(), address(replica.id()), Optional.empty(), votersMax)
@@ -266,7 +268,7 @@ final class ReplicaGroup implements Closeable {
         return start(id, LogPosition.START);
     }
 
-    /** Starts a member that has other limits than the rest. */
+    /** Starts a member with different limits from the rest. */
     Replica start(String id, RaftJournalConfig limits) throws IOException {
         return start(id, LogPosition.START, ShardEvents.NONE, limits);
     }
@@ -276,7 +278,7 @@ final class ReplicaGroup implements Closeable {
         return start(id, checkpoint, ShardEvents.NONE);
     }
 
-    /** Starts a member at the address of one that is gone. */
+    /** Starts a member at the address of a stopped member. */
     Replica startInPlaceOf(String gone, String id, ShardEvents events) throws IOException {
         ports.put(id, ports.get(gone));
         return start(id, LogPosition.START, events);
@@ -344,8 +346,8 @@ final class ReplicaGroup implements Closeable {
     }
 
     /**
-     * Ends a member without telling the others. One whose log has failed has a thread that ends later, and would cut off
-     * what the next life appends to the same file: that life gets files of its own, with the same in them.
+     * Stops a member without notifying the others. A failed log has a thread that exits later, and that would truncate
+     * what the restarted member appends. In that case the restarted member gets a copy of the files.
      */
     void stop(Replica replica) {
         boolean hasFailed = !replica.journal().isHealthy();
@@ -360,7 +362,7 @@ final class ReplicaGroup implements Closeable {
         }
     }
 
-    /** Ends these members at the same moment, as a power cut does that leaves what they have forced, and no more. */
+    /** Stops these members simultaneously, as in a power failure that preserves only fsynced data. */
     Map<String, PowerCut> losePower(Collection<Replica> replicas) throws IOException {
         replicas.forEach(this::isolate);
         replicas.forEach(each -> each.gate().shut());
@@ -373,7 +375,7 @@ final class ReplicaGroup implements Closeable {
             cuts.put(replica.id(), PowerCut.of(directory.resolve(replica.id())));
         }
         for (Replica replica : replicas) {
-            // What waits to be forced never will be, and nobody is told that it was.
+            // Pending fsyncs must fail, so that their entries are never acknowledged.
             replica.gate().breakDown();
             replica.gate().open();
             running.remove(replica.id());
@@ -391,7 +393,7 @@ final class ReplicaGroup implements Closeable {
         }
     }
 
-    /** The member that leads and takes commands, once there is one among these. */
+    /** Waits until one of the candidates leads and accepts commands, and returns it. */
     Replica leaderOf(Collection<Replica> candidates) {
         return await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
@@ -409,7 +411,7 @@ final class ReplicaGroup implements Closeable {
         return leaderOf(running.values());
     }
 
-    /** A handover has a second, which a busy machine may not keep: it is asked for until the replica leads. */
+    /** Retries until the replica leads, because a busy machine can exceed the one-second transfer timeout. */
     void handOverTo(Replica next) {
         await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(CompletionException.class)
@@ -430,7 +432,7 @@ final class ReplicaGroup implements Closeable {
         return running.values().stream().filter(each -> !each.equals(replica)).toList();
     }
 
-    /** Nothing goes from this member to the others any more, and nothing from them to it. */
+    /** Cuts all links from and to this member. */
     void isolate(Replica replica) {
         for (Replica other : othersThan(replica)) {
             CutLinks.cut(replica.id(), other.id());
@@ -438,12 +440,12 @@ final class ReplicaGroup implements Closeable {
         }
     }
 
-    /** All links carry everything again. */
+    /** Restores all links. */
     void mend() {
         CutLinks.mendAll(ports.keySet());
     }
 
-    /** Waits until all running members have applied the same, with this text at the end. */
+    /** Waits until all running members have applied the same commands, ending with this text. */
     void awaitAgreement(String last) {
         await().atMost(SOON)
                 .until(() -> running.values().stream()
@@ -452,7 +454,7 @@ final class ReplicaGroup implements Closeable {
                                 && applied.get(applied.size() - 1).equals(last)));
     }
 
-    /** Ends all at once: each takes a second or more to let its threads go. */
+    /** Stops all members in parallel, because each takes a second or more to stop its threads. */
     @Override
     public void close() {
         mend();

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What three replicas promise together: order, and that nothing acknowledged is lost with one of them. */
+/** Checks that three replicas agree on the order, and lose no acknowledged command when one of them fails. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicaGroupTest {
 
-    /** A follower that has not answered for less is gone. */
+    /** Longer than a leader takes to consider a silent follower unreachable. */
     private static final int SILENT_MILLIS = 3_000;
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -148,7 +148,7 @@ class ReplicaGroupTest {
         assertThat(again.machine().applied()).containsExactly("missed", "after");
     }
 
-    /** As where a node has taken over another one's checkpoint, and is killed before the engine knows. */
+    /** Simulates a node that is killed after it installed a snapshot, but before Ratis learned of it. */
     @Test
     void replicaGoesOnBehindACheckpointThatIsAheadOfItsLog() throws IOException {
         Replica leader = group.leader();
@@ -169,7 +169,9 @@ class ReplicaGroupTest {
         group.awaitAgreement("after");
     }
 
-    /** The replica had no checkpoint when it reopened its log, and hears no commit index before it takes its first. */
+    /**
+     * The replica had no checkpoint when it reopened its log, and receives no commit index before its first checkpoint.
+     */
     @Test
     void replicaGoesOnThatTakesACheckpointRightAfterReopeningItsLog() throws IOException {
         Replica follower = group.leader();
@@ -208,11 +210,11 @@ class ReplicaGroupTest {
                 .hasMessageContaining("the checkpoint holds only the entries before 0");
     }
 
-    /** Ratis takes no snapshot, and so purges nothing, where it knows of one that holds all that it has applied. */
+    /** Ratis takes no snapshot, and so purges nothing, if its latest snapshot already covers all applied entries. */
     @Test
     void followerThatHasNothingToDoForgetsWhatIsCheckpointed() throws IOException {
         Replica leader = group.leader();
-        // Too small to have their payloads apart.
+        // These entries are too small for the payload log.
         for (int i = 0; i < 70; i++) {
             submit(leader, i + "x".repeat(60_000));
         }
@@ -229,7 +231,7 @@ class ReplicaGroupTest {
         group.awaitAgreement("after");
     }
 
-    /** The engine itself refuses them all until it gives up, and each caller would have to begin anew. */
+    /** Ratis alone would reject all proposals until the transfer times out, and every caller would have to retry. */
     @Test
     void proposalsWaitWhileALeaderTriesToHandOver() throws IOException {
         Replica leader = group.leader();
@@ -244,14 +246,14 @@ class ReplicaGroupTest {
         group.awaitAgreement("meanwhile");
     }
 
-    /** The leader has nothing else to send, from whose answer it would learn that they have it. */
+    /** The leader has no further entry to send, whose response would show that the followers have this one. */
     @Test
     void entryWhoseAnswersAreLostIsCommittedAllTheSame() throws IOException {
         Replica leader = group.leader();
         submit(leader, "answered");
         group.awaitAgreement("answered");
         LogEnd before = leader.shard().status().end();
-        // They answer once their gates open, on connections that the leader has given up by then.
+        // The followers respond when their gates open, on connections that the leader has closed by then.
         group.othersThan(leader).forEach(each -> each.gate().shut());
         CompletableFuture<?> unanswered = leader.journal().submit(command("unanswered"));
         for (Replica each : group.running()) {
@@ -277,7 +279,7 @@ class ReplicaGroupTest {
                 .isCompletedExceptionally()
                 .failsWithin(SOON)
                 .withThrowableThat()
-                .withMessageContaining("has yet to take over");
+                .withMessageContaining("entries behind in shard");
         assertThat(leader.membership().transfer("nobody")).isCompletedExceptionally();
         slow.gate().open();
         group.awaitAgreement("entry 100");
@@ -299,7 +301,7 @@ class ReplicaGroupTest {
         assertThat(cutOff.machine().applied()).containsExactly("before", "after");
     }
 
-    /** The engine itself leaves it at that: the follower would hear of nothing any more. */
+    /** Ratis alone would not retry, so the follower would receive nothing more. */
     @Test
     void sendingThatFailsOnceGoesOn() {
         Replica leader = group.leader();
@@ -313,7 +315,7 @@ class ReplicaGroupTest {
         group.awaitAgreement("later");
     }
 
-    /** It would be read from the log, again and again, for as long as the follower is gone. */
+    /** Otherwise the leader would keep rereading the entries while the follower is down. */
     @Test
     void aFollowerThatIsGoneIsSentNoEntries() throws InterruptedException {
         Replica leader = group.leader();
@@ -335,7 +337,7 @@ class ReplicaGroupTest {
         assertThat(SendFailures.countOfEntriesSent(leader.id(), gone.id())).isGreaterThan(sent);
     }
 
-    /** Who reconnects also finds out who leads, for which nobody waits 3 s. */
+    /** The thread that reconnects also detects the leader, so it must not block for 3 s. */
     @Test
     void reconnectingWaitsForNoOldConnectionAndLosesNothing() {
         Replica leader = group.leader();
@@ -353,7 +355,7 @@ class ReplicaGroupTest {
     void replicaWhoseLogFailsLeavesAndTheOthersGoOn() {
         Replica failing = group.leader();
         submit(failing, "before");
-        // What the engine writes of its own would be what fails first.
+        // Otherwise an internal Ratis entry would fail first.
         failing.awaitQuiet();
         failing.gate().breakDown();
         assertThat(refusal(failing.journal().submit(command("doubtful"))).reason())

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Scenarios in which other engines have lost or made up entries, each brought about on purpose. One more is
- * {@link ReplicaGroupTest}'s: nothing is acknowledged that one of three holds.
+ * Reproduces scenarios in which other Raft implementations have lost or invented entries. {@link ReplicaGroupTest}
+ * covers one more: an entry on only one of three replicas is not acknowledged.
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
@@ -52,10 +52,10 @@ class ReplicaSafetyTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Duration A_WHILE = Duration.ofSeconds(2);
 
-    /** As large as a command may be. */
+    /** The maximum size of a command. */
     private static final int COMMAND_BYTES = 256 << 10;
 
-    /** More than an engine sends at once. */
+    /** More than Ratis sends in one request. */
     private static final int COMMANDS = 24;
 
     private static final RaftJournalConfig CONFIG =
@@ -150,7 +150,7 @@ class ReplicaSafetyTest {
         assertThat(next.machine().applied()).containsExactly("before", "after");
     }
 
-    /** The log's file may hold what a failed force was to make durable, and may lose it later. */
+    /** After a failed fsync the file may appear to contain the entry, and still lose it later. */
     @Test
     void entryWhoseForceFailedIsNotAcknowledgedWhenItIsSentAgain() throws IOException {
         Replica leader = group.leader();
@@ -177,8 +177,9 @@ class ReplicaSafetyTest {
     }
 
     /**
-     * Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, 5.4.2 and figure 8: a leader's entries of
-     * an earlier term reach a majority, and are overwritten nevertheless by who has one of a term in between.
+     * See Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, 5.4.2 and figure 8. A leader's
+     * entries of an earlier term reach a majority, but a replica with an entry of an intermediate term still overwrites
+     * them.
      */
     @Test
     void entryOfAnEarlierTermIsNotCommittedByReachingAMajority() throws IOException {
@@ -189,7 +190,7 @@ class ReplicaSafetyTest {
         long end = end(first);
         long earlier = lastTerm(first);
 
-        // The first has entries that nobody else has.
+        // The first replica has entries that no other replica has.
         Replica one = group.othersThan(first).get(0);
         Replica other = group.othersThan(first).get(1);
         CutLinks.cutEntries(one.id(), other.id(), any -> true);
@@ -201,7 +202,7 @@ class ReplicaSafetyTest {
         }
         await().atMost(SOON).until(() -> end(first) >= end + COMMANDS);
 
-        // The second is elected, and has one of a later term that nobody else has.
+        // The second replica is elected, and is the only one with an entry of its term.
         Replica second = await().atMost(SOON)
                 .until(
                         () -> lastTerm(one) > earlier ? one : lastTerm(other) > earlier ? other : null,
@@ -210,8 +211,7 @@ class ReplicaSafetyTest {
         group.isolate(second);
         assertThat(end(third)).isEqualTo(end);
 
-        // The first is elected again by the third, which gets the first's entries of its earlier term, and none of the
-        // new.
+        // The third replica re-elects the first, and receives only the entries of the earlier term.
         CutLinks.mend(third.id(), first.id());
         CutLinks.cutEntries(first.id(), third.id(), request -> hasEntryAfter(earlier, request));
         await().atMost(SOON).until(() -> end(third) > end + 1);
@@ -222,7 +222,7 @@ class ReplicaSafetyTest {
                 .until(() -> first.machine().applied().size() == 1
                         && third.machine().applied().size() == 1);
 
-        // The second is elected by the third, which gives up what it got.
+        // The third replica elects the second, and discards those entries.
         group.isolate(first);
         CutLinks.mend(second.id(), third.id());
         CutLinks.mend(third.id(), second.id());
@@ -236,8 +236,8 @@ class ReplicaSafetyTest {
     }
 
     /**
-     * A leader that has lost its connection sends again what it has heard nothing of, and what has come meanwhile with it,
-     * while the follower's disk is still busy with the first.
+     * After a reconnect, a leader resends the unacknowledged entries together with newer ones, while the follower is
+     * still writing the first request.
      */
     @Test
     void aFollowerThatIsSentMoreWhileItWritesSaysNoMoreThanItHas() throws Exception {
@@ -260,7 +260,7 @@ class ReplicaSafetyTest {
         channel.shutdownNow();
     }
 
-    /** The engine appends nothing more after that, and answers each later append with the failure of the first. */
+    /** After one failed append, Ratis fails every later append with the same error. */
     @Test
     void aFollowerThatCouldNotAppendOnceIsOpenedAgainAndCatchesUp() throws IOException {
         Replica leader = group.leader();
@@ -282,7 +282,7 @@ class ReplicaSafetyTest {
         assertThat(follower.shard().whyToReopen()).isEmpty();
     }
 
-    /** One that has "before", as all have. */
+    /** Returns an idle follower, after all replicas have applied "before". */
     private Replica quietFollowerOf(Replica leader) {
         submit(leader, "before");
         group.awaitAgreement("before");
@@ -297,7 +297,7 @@ class ReplicaSafetyTest {
                 .build();
     }
 
-    /** As the leader's engine has one to the follower's. */
+    /** Opens an append stream to the follower, as a leader does. */
     private static StreamObserver<AppendEntriesRequestProto> link(
             ManagedChannel channel, List<AppendEntriesReplyProto> replies) {
         return RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(new StreamObserver<>() {
@@ -308,7 +308,7 @@ class ReplicaSafetyTest {
 
             @Override
             public void onError(Throwable failure) {
-                // The replies that are missing tell.
+                // The test detects this by the missing replies.
             }
 
             @Override
@@ -316,7 +316,7 @@ class ReplicaSafetyTest {
         });
     }
 
-    /** So many entries behind what the follower has. */
+    /** Builds a request with the given number of entries after the end of the follower's log. */
     private static AppendEntriesRequestProto append(Replica leader, Replica follower, int entries) throws IOException {
         LogEnd previous = leader.shard().status().end();
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()

@@ -7,15 +7,15 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
-/** Has a leader fail while it sends its log to a follower, and counts what it sends. */
+/** Injects failures into a leader's replication to a follower, and counts the requests. */
 final class SendFailures {
 
     private record Link(String from, String to) {}
 
-    /** Those over which the next message fails. */
+    /** The links on which the next message fails. */
     private static final Set<Link> NEXT = ConcurrentHashMap.newKeySet();
 
-    /** How many requests with entries were sent. */
+    /** The number of requests with entries that were sent on each link. */
     private static final Map<Link, Integer> SENT = new ConcurrentHashMap<>();
 
     static {

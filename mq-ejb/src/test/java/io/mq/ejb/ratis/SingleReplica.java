@@ -21,7 +21,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.LifeCycle;
 
-/** A shard of one node on a real disk, and the journal over it. */
+/** A single-replica shard on a real disk, with its journal. */
 final class SingleReplica {
 
     static final UUID CLUSTER = UUID.fromString("6c2cd3a1-8d5e-4f0e-9f30-0c6e4f1f6d01");
@@ -33,7 +33,7 @@ final class SingleReplica {
     private final LogGate gate;
     private final RaftJournalConfig config;
 
-    /** Of the last opening. */
+    /** The most recently opened node. */
     private RatisNode node;
 
     private RaftJournal journal;
@@ -44,7 +44,7 @@ final class SingleReplica {
         this.config = config;
     }
 
-    /** Opens the journal, has everything in the log applied, and waits until commands are taken. */
+    /** Opens the journal, applies the whole log, and waits until the journal accepts commands. */
     RaftJournal open(StateMachine stateMachine) throws IOException {
         RatisNode opened = new RatisNode(
                 new RatisConfig(
@@ -104,11 +104,11 @@ final class SingleReplica {
         return node.server().getDivision(node.group(SHARD));
     }
 
-    /** What a restart would apply after this index if the power failed now. */
+    /** Returns the commands after this index that a restart would apply if the power failed now. */
     List<String> recoverableAfter(long index) throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         if (!journal.isHealthy()) {
-            // It leaves by a thread of its own, under which the log cannot be read.
+            // A failed replica closes its log on another thread, and the log is unreadable until that finishes.
             await().atMost(SOON).until(() -> division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
         }
         if (node.server().getLifeCycleState() == LifeCycle.State.RUNNING
@@ -146,7 +146,7 @@ final class SingleReplica {
         }
     }
 
-    /** For a journal that is only applied to. */
+    /** A stub for a journal that only applies entries. */
     private static final class NoLog implements RaftLog {
         @Override
         public void propose(Proposal proposal) {

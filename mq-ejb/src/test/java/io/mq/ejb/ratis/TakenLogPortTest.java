@@ -12,13 +12,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The engine would end the whole process. */
+/** A port conflict must be detected early, because Ratis would terminate the process. */
 class TakenLogPortTest {
 
     @TempDir
     private Path directory;
 
-    /** Somebody may have taken it since the node started, which waits for the others before it has a log. */
+    /** Another process can take the port after startup, while the node waits for its peers. */
     @Test
     void logDoesNotStart() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What may happen between the moment when a follower has a leader's checkpoint and the one when the engine hears of it. */
+/** Tests events that occur after a follower has installed a snapshot, but before Ratis learns of it. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class TakingOverCheckpointTest {
@@ -37,7 +37,7 @@ class TakingOverCheckpointTest {
 
     private ReplicaGroup group;
 
-    /** Keeps all of its log. */
+    /** This replica never purges its log. */
     private Replica other;
 
     private Replica behind;
@@ -50,7 +50,7 @@ class TakingOverCheckpointTest {
         Replica away = group.othersThan(leader).get(0);
         other = group.othersThan(leader).get(1);
         group.stop(away);
-        // Too small to have their payloads apart.
+        // These entries are too small for the payload log.
         for (int i = 0; i < 70; i++) {
             submit(i + "x".repeat(60_000));
         }
@@ -62,7 +62,7 @@ class TakingOverCheckpointTest {
         behind = group.start(away.id(), LogPosition.START, new ShardEvents() {
             @Override
             public void changed() {
-                // Nobody asked.
+                // The test ignores this event.
             }
 
             @Override

@@ -37,7 +37,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 
-/** An engine that answers when the test says so. */
+/** Uses a mock Ratis server whose responses the test controls. */
 class AppendsInTurnTest {
 
     private static final RaftPeerId SELF = RaftPeerId.valueOf("n1.1");
@@ -45,20 +45,20 @@ class AppendsInTurnTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final int TAKING_MILLIS = 20;
 
-    /** What has come to the engine, in order. */
+    /** The pending responses to the requests that reached Ratis, in order. */
     private final List<CompletableFuture<AppendEntriesReplyProto>> passed = new CopyOnWriteArrayList<>();
 
     private volatile AppendEntriesRequestProto lastTaken;
 
-    /** With which the engine answers at once; null where it does not. */
+    /** If not null, Ratis rejects requests immediately with this exception. */
     private volatile IOException refusal;
 
-    /** How many requests the engine was taking at once, one after the other. */
+    /** The number of concurrent calls into Ratis, recorded at each call. */
     private final List<Integer> taking = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger takingNow = new AtomicInteger();
 
-    /** Why nothing more is appended, as the replica was told. */
+    /** The append failures that were reported to the replica. */
     private final List<Throwable> ends = new CopyOnWriteArrayList<>();
 
     private final AppendsInTurn appends = new AppendsInTurn(ends::add);
@@ -72,7 +72,7 @@ class AppendsInTurnTest {
                 default -> null;
             });
 
-    /** The last indexes of which the replica says so. */
+    /** The last applied index that the replica reports. */
     private volatile long applied;
 
     private volatile long committed;
@@ -164,7 +164,7 @@ class AppendsInTurnTest {
         assertThat(behind).isNotDone();
     }
 
-    /** The earlier leader's append may be about to replace the entry that the next leader's follows. */
+    /** The old leader's append may be about to replace the entry that precedes the new leader's append. */
     @Test
     void appendOfAnotherTermWaitsThoughItDoesNotOverlap() throws IOException {
         var earlier = server.appendEntriesAsync(request(1, 2).setLeaderTerm(2).build());
@@ -193,7 +193,7 @@ class AppendsInTurnTest {
         assertThat(append(20, 20)).isNotDone();
     }
 
-    /** The engine drops what it has not written, with all who wait for it. */
+    /** Ratis drops unwritten entries without completing their futures. */
     @Test
     void nothingWaitsForWhatACheckpointHasReplaced() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> dropped = append(1, 9);
@@ -205,16 +205,16 @@ class AppendsInTurnTest {
             assertThat(each)
                     .failsWithin(SOON)
                     .withThrowableOfType(ExecutionException.class)
-                    .withMessageContaining("a checkpoint was taken over");
+                    .withMessageContaining("a snapshot was installed");
         }
         CompletableFuture<AppendEntriesReplyProto> next = append(6, 12);
         assertThat(passed).hasSize(2);
         passed.get(1).complete(AppendEntriesReplyProto.getDefaultInstance());
         assertThat(next).isCompleted();
-        assertThat(ends).singleElement().asString().contains("a checkpoint was taken over");
+        assertThat(ends).singleElement().asString().contains("a snapshot was installed");
     }
 
-    /** One comes from the former leader, and one from the next. */
+    /** The old and the new leader can send appends concurrently. */
     @Test
     void theEngineTakesOneAfterTheOther() {
         List<CompletableFuture<Void>> senders = IntStream.range(0, 4)
@@ -243,7 +243,7 @@ class AppendsInTurnTest {
         assertThat(ends).containsExactly(why);
     }
 
-    /** It is not the leader's turn, or the log is not open yet: the next one may be taken. */
+    /** An immediate rejection means a stale leader or a log that is not open yet, so the next append may succeed. */
     @Test
     void theReplicaIsNotToldOfWhatWasRefusedAtOnce() throws IOException {
         refusal = new IOException("not open yet");
@@ -268,7 +268,7 @@ class AppendsInTurnTest {
         await().atMost(SOON).until(() -> passed.size() == 3);
     }
 
-    /** It may be what comes next that says what is committed. */
+    /** The next request may be the one that advances the commit index. */
     @Test
     void whatIsNotCommittedIsInNothingsWay() throws IOException {
         committed = 1;
@@ -279,7 +279,7 @@ class AppendsInTurnTest {
         assertThat(List.of(first, second)).allSatisfy(each -> assertThat(each).isNotDone());
     }
 
-    /** The engine says so itself. */
+    /** Ratis itself rejects the requests to a closed replica. */
     @Test
     void aReplicaThatIsClosedAppliesNothingMoreAndNothingWaitsForIt() throws IOException {
         committed = 9;

@@ -23,10 +23,10 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 
-/** The node's former life was {@code n3.1}, at the same address. */
+/** The node's previous peer id was {@code n3.1}, at the same address. */
 class GuardedServerTest {
 
-    /** What has come to the engine. */
+    /** The requests that reached Ratis. */
     private final List<String> asked = new ArrayList<>();
 
     private final RaftServer server = GuardedServer.of((RaftServer) Proxy.newProxyInstance(
@@ -101,7 +101,7 @@ class GuardedServerTest {
         assertThat(asked).isEmpty();
     }
 
-    /** The engine fails to open a log while it is asked something. */
+    /** Ratis cannot open a log while it receives requests for that log. */
     @Test
     void nothingComesToAReplicaWhoseLogIsNotOpen() throws IOException {
         isTakingRequests = false;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a scrape of a real broker shows, by the names of {@code docs/reference/metrics.md}. */
+/** Compares a scrape of a real broker with {@code docs/reference/metrics.md}. */
 class BrokerMetricsTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
@@ -94,7 +94,7 @@ class BrokerMetricsTest {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** Every series with its value, as Prometheus would read them. */
+    /** Returns every series with its value, as Prometheus would read them. */
     private Map<String, Double> scrape() {
         Map<String, Double> series = new TreeMap<>();
         text().lines().filter(line -> !line.startsWith("#")).forEach(line -> {
@@ -146,7 +146,7 @@ class BrokerMetricsTest {
         Map<String, String> documented = new TreeMap<>();
         Matcher rows = Pattern.compile("\\| `(mq_\\w+)` \\| (\\w+) \\|").matcher(ofASingleNode(Files.readString(PAGE)));
         while (rows.find()) {
-            // Prometheus' text format has no type for facts: they are gauges of 1.
+            // The Prometheus text format has no info type, and uses a gauge with the value 1 instead.
             documented.put(rows.group(1), rows.group(2).replace("info", "gauge"));
         }
 
