@@ -99,7 +99,7 @@ final class ApplicationServer {
         StartupReport.requireNoFailure();
         if (!isDeployed || StartupReport.find("grpc").isEmpty()) {
             throw new StartupFailedException(
-                    StartupFailedException.INTERNAL, "the application did not start; the log above says why");
+                    StartupFailedException.INTERNAL, "the application did not start; see the log above for the cause");
         }
     }
 
@@ -108,7 +108,7 @@ final class ApplicationServer {
         try {
             ManagementFactory.getPlatformMBeanServer().invoke(new ObjectName(APPLICATION_HTTP), "closing", null, null);
         } catch (JMException e) {
-            throw new IllegalStateException("the application has no HTTP", e);
+            throw new IllegalStateException("the application has no HTTP listener", e);
         }
         StopChatter.beforeTheApplicationStops();
         runtime.undeploy(APPLICATION);

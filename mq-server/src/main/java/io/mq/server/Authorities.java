@@ -92,7 +92,7 @@ final class Authorities implements Closeable {
         if (Files.exists(target)) {
             throw new StartupFailedException(
                     StartupFailedException.BAD_OPTION,
-                    "%s is there already; --authority %s takes the authorities in it, --new-authority DIR puts new ones elsewhere"
+                    "%s already exists; use its certificate authorities with --authority %s, or create new ones elsewhere with --new-authority DIR"
                             .formatted(target, target));
         }
         Authorities created = new Authorities(createFolder(target), Optional.of(target));
@@ -130,7 +130,7 @@ final class Authorities implements Closeable {
         } catch (AccessDeniedException | NoSuchFileException e) {
             throw new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
-                    "this user cannot create %s for the authorities; name another place by --new-authority"
+                    "this user cannot create %s for the certificate authorities; choose another directory with --new-authority"
                             .formatted(target));
         }
     }
@@ -141,7 +141,7 @@ final class Authorities implements Closeable {
             if (!Files.isReadable(folder.resolve(file))) {
                 throw new StartupFailedException(
                         StartupFailedException.BAD_OPTION,
-                        "%s cannot be read, so %s has no authorities; give --authority the folder that the first 'mq secure' has named"
+                        "%s cannot be read, so %s has no certificate authorities; set --authority to the directory that the first 'mq secure' printed"
                                 .formatted(folder.resolve(file), folder));
             }
         }
@@ -212,7 +212,7 @@ final class Authorities implements Closeable {
                     pem("CERTIFICATE", authority.getEncoded()),
                     certificate.getNotAfter().toInstant());
         } catch (GeneralSecurityException e) {
-            throw new IOException("the authorities in %s cannot sign: %s".formatted(folder, e.getMessage()), e);
+            throw new IOException("the certificate authorities in %s cannot sign: %s".formatted(folder, e.getMessage()), e);
         }
     }
 

@@ -58,7 +58,7 @@ final class CoreClasses implements Closeable {
         URL classes = CoreClasses.class.getClassLoader().getResource(CLASSES);
         if (classes == null) {
             throw new StartupFailedException(
-                    StartupFailedException.INTERNAL, "this is not the jar that the build of mq makes; run ./mq server");
+                    StartupFailedException.INTERNAL, "this is not the packaged mq server jar; run ./mq server");
         }
         try {
             List<URL> all = new ArrayList<>(jars);

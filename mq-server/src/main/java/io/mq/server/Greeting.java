@@ -22,6 +22,7 @@ final class Greeting {
         out.printf("mq %s is ready after %.1f s%n%n", ServerCommand.Version.mq(), startTime.toMillis() / 1000.0);
         line(out, "gRPC", grpc);
         line(out, "REST", url);
+        line(out, "Console", url);
         line(out, "Data", StartupReport.find("data").orElse(""));
         line(out, "Node", StartupReport.find("node").orElse(""));
         line(out, "Recovery", StartupReport.find("recovery").orElse(""));
@@ -33,7 +34,7 @@ final class Greeting {
                   grpcurl %3$s -d '{"topic": "test-topic", "payload": "SGVsbG8="}' %1$s mq.MessageQueueService/Publish
                   curl %4$s'%2$s/api/v1/topics/test-topic/partitions/0/messages?encoding=utf8'
 
-                Ctrl-C stops it.
+                Press Ctrl-C to stop the node.
                 """,
                 first.contains("::1") ? first.replace("[::1]", "'[::1]").concat("'") : first,
                 url,

@@ -7,9 +7,9 @@ import picocli.CommandLine.Option;
 /** The {@code inspect} command, which checks the data directory of a stopped node for corruption. */
 @Command(
         name = "inspect",
-        description = "Reads everything in a data directory, changes nothing, and says what is damaged.",
+        description = "Checks a whole data directory for damage, without changing it.",
         optionListHeading = "%nOptions:%n",
-        footer = {"", "Exit status: 0 all is sound, 6 something is damaged, 4 no data directory, 2 bad option."},
+        footer = {"", "Exit status: 0 no damage, 6 damage found, 4 no data directory, 2 bad option."},
         sortOptions = false)
 final class InspectCommand implements Callable<Integer> {
 
@@ -19,10 +19,11 @@ final class InspectCommand implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIR",
             defaultValue = "",
-            description = "The directory. Default: the one that a node would start in.")
+            description = "The data directory. Default: the same as for 'mq server'.")
     private String dataDir;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option.
     private boolean isHelpWanted;
 
     @Override

@@ -22,7 +22,7 @@ final class Keytool {
         if (!Files.isExecutable(keytool)) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL,
-                    "%s is not there, and makes the certificates; run this with a whole JDK or JRE".formatted(keytool));
+                    "%s is missing, and is needed to create certificates; run this command with a full JDK or JRE".formatted(keytool));
         }
         List<Process> processes = new ArrayList<>();
         for (List<String> arguments : runs) {
@@ -43,7 +43,7 @@ final class Keytool {
             }
         }
         if (!failures.isEmpty()) {
-            throw new IOException("the certificates could not be made: " + failures.get(0));
+            throw new IOException("the certificates could not be created: " + failures.get(0));
         }
     }
 }

@@ -49,7 +49,7 @@ final class RuntimeDirectory implements Closeable {
         } catch (AccessDeniedException e) {
             throw new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
-                    "this user may not write %s; give it the directory %s, or delete that: it holds no data"
+                    "this user may not write %s; make this user the owner of %s, or delete that directory, which holds no data"
                             .formatted(e.getFile(), root));
         }
     }

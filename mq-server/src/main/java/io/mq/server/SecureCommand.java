@@ -20,13 +20,13 @@ import picocli.CommandLine.Spec;
 /** The {@code secure} command, which sets up TLS and authentication for a data directory. */
 @Command(
         name = "secure",
-        description = "Switches TLS and sign-in on for a data directory, before its first start or later: makes the"
-                + " certificates and an administrator. The node is stopped meanwhile.",
+        description = "Enables TLS and sign-in for a new or existing data directory, and creates the certificates"
+                + " and an administrator. The node must be stopped.",
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Exit status: 0 done, 2 bad option or secured already, 3 a node is running, 4 directory unusable, 8 disk"
-                    + " full, 1 anything else. Unless it is 0, the node starts as before."
+            "Exit status: 0 done, 2 bad option or already secured, 3 a node is running, 4 directory"
+                    + " unusable, 8 disk full, 1 any other error. After an error, the node starts as before."
         },
         sortOptions = false)
 final class SecureCommand implements Callable<Integer> {
@@ -43,22 +43,22 @@ final class SecureCommand implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIR",
             defaultValue = "",
-            description = "The directory. Default: the one that a node would start in.")
+            description = "The data directory. Default: the same as for 'mq server'.")
     private String dataDir;
 
     @Option(
             names = "--host",
             paramLabel = "NAME",
             description =
-                    "A further name or address by which clients and other nodes reach the node; may be given several"
-                            + " times. This machine's own are there without.")
+                    "An additional host name or IP address at which clients and other nodes reach the"
+                            + " node. Repeatable. This machine's own names and addresses are always included.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "What the administrator is called. Default: " + USUAL_USER
-                    + ", and none with --authority, as the cluster has one.")
+            description = "The administrator's user name. Default: " + USUAL_USER
+                    + ", or none with --authority, because the cluster already has an administrator.")
     private String user;
 
     @ArgGroup
@@ -67,10 +67,11 @@ final class SecureCommand implements Callable<Integer> {
     @ArgGroup
     private ChangeOption change = new ChangeOption();
 
-    @Option(names = "--json", description = "Print what was made as one JSON object.")
+    @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean isJsonWanted;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option.
     private boolean isHelpWanted;
 
     /** Mutually exclusive options that select the CAs. */
@@ -79,14 +80,14 @@ final class SecureCommand implements Callable<Integer> {
         @Option(
                 names = "--authority",
                 paramLabel = "DIR",
-                description = "Have the certificates signed by the authorities that the run for another node has made:"
-                        + " all nodes of a cluster need the same.")
+                description = "Sign the certificates with the certificate authorities (CAs) that were created for"
+                        + " another node. All nodes of a cluster need the same CAs.")
         private Path existing;
 
         @Option(
                 names = "--new-authority",
                 paramLabel = "DIR",
-                description = "Where new authorities are put. Default: beside the data directory, DIR-authority.")
+                description = "Where to create new CAs. Default: DIR-authority, next to the data directory.")
         private Path created;
 
         AuthorityFolders folders() {
@@ -101,20 +102,20 @@ final class SecureCommand implements Callable<Integer> {
 
         @Option(
                 names = "--renew",
-                description = "In a secured directory: make new certificates. The node may be running; it takes them by"
-                        + " itself.")
+                description = "Renew the certificates of a secured directory. A running node reloads them"
+                        + " automatically.")
         private boolean isRenewal;
 
         @Option(
                 names = "--new-administrator",
-                description = "In a secured directory: have the next start make another administrator, where all are"
-                        + " lost.")
+                description = "Create another administrator at the next start of a secured node, to recover lost"
+                        + " access.")
         private boolean isNewAdministrator;
 
         @Option(
                 names = "--client",
                 paramLabel = "USER",
-                description = "Make a certificate by which a program signs in as this user: USER.pem in the working"
+                description = "Create a client certificate that authenticates this user, as USER.pem in the working"
                         + " directory.")
         private String client;
     }
@@ -136,30 +137,30 @@ final class SecureCommand implements Callable<Integer> {
         if (System.out.checkError()) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL,
-                    "it is done, but what was made could not be printed; --new-administrator makes another password");
+                    "the change was made, but its result could not be printed; use --new-administrator to get a new password");
         }
     }
 
     private void requireSensible() {
         hosts = hosts.stream()
                 .map(host -> HostNames.find(host)
-                        .orElseThrow(() -> bad("--host %s is neither a name nor an address".formatted(host))))
+                        .orElseThrow(() -> bad("--host %s is neither a host name nor an IP address".formatted(host))))
                 .toList();
         requireName("--user", user);
         requireName("--client", change.client);
         boolean hasCertificateForHosts = !change.isNewAdministrator && change.client == null;
         if (!hosts.isEmpty() && !hasCertificateForHosts) {
-            throw bad("--host is for the certificates of a node, and here none are made");
+            throw bad("--host applies only when node certificates are created");
         }
         boolean hasAdministrator = !change.isRenewal && change.client == null;
         if (user != null && !hasAdministrator) {
-            throw bad("--user is for an administrator, and here none is made");
+            throw bad("--user applies only when an administrator is created");
         }
     }
 
     private void requireName(String option, String name) {
         if (name != null && !USER.matcher(name).matches()) {
-            throw bad(option + " is 1 to 63 letters, digits, '-', '_' and '.', a letter or digit first");
+            throw bad(option + " must be 1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
         }
     }
 
@@ -205,7 +206,7 @@ final class SecureCommand implements Callable<Integer> {
         if (!Files.isDirectory(directory) && !Files.isDirectory(directory.getParent())) {
             throw new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
-                    "there is no directory %s to have %s in; correct --data-dir, or create it"
+                    "the parent directory %s of %s does not exist; correct --data-dir, or create it"
                             .formatted(directory.getParent(), directory.getFileName()));
         }
         return directory;
@@ -220,7 +221,7 @@ final class SecureCommand implements Callable<Integer> {
         if (e instanceof AccessDeniedException denied) {
             return new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
-                    "this user may not read or write %s; run this as the one who runs the node"
+                    "this user may not read or write %s; run this command as the user who runs the node"
                             .formatted(denied.getFile()));
         }
         return new StartupFailedException(StartupFailedException.INTERNAL, e.toString());

@@ -58,8 +58,8 @@ final class SecureReport {
         line("Authority", folder.toString());
         text.append("""
 
-                Whoever has the authority's folder can pass for this node. Move it to a safe place off this machine; further nodes
-                and new certificates are made with it (--authority).
+                Anyone who has the authority directory can impersonate this node. Move it to a safe place off this
+                machine. You need it to add nodes and to renew certificates (--authority).
                 """);
         return this;
     }

@@ -50,11 +50,12 @@ final class Securing {
      * @param furtherHosts certificate host names in addition to this machine's own names and addresses
      * @param user the name of the administrator to create; empty if the cluster already has one
      */
+    @SuppressWarnings("try") // The lock only needs to be held.
     SecureReport secure(AuthorityFolders authorityFolders, List<String> furtherHosts, Optional<String> user)
             throws IOException, InterruptedException, StartupFailedException {
         if (folder.exists()) {
             throw refused(
-                    "%s is secured already; --renew makes new certificates and --new-administrator another administrator. To begin anew, stop the node and delete %s"
+                    "%s is already secured; use --renew for new certificates or --new-administrator for another administrator. To start over, stop the node and delete %s"
                             .formatted(dataDirectory, folder.path()));
         }
         Files.createDirectories(dataDirectory.getParent());
@@ -64,7 +65,7 @@ final class Securing {
                         : Authorities.create(authorityFolders.created().orElse(usualAuthorityFolder()));
                 Closeable lock = lock()) {
             SecureReport report = new SecureReport(
-                    "%s is secured: from its next start on, the node speaks TLS and asks everybody who they are."
+                    "%s is secured: from its next start, the node uses TLS and requires authentication."
                             .formatted(dataDirectory));
             HostNames hosts = HostNames.ofThisMachine().and(furtherHosts);
             Map<Purpose, Signed> certificates = signNode(authorities, hosts);
@@ -102,7 +103,7 @@ final class Securing {
             folder.put(certificates);
             owner.takeWithFiles(folder.path());
             SecureReport report = new SecureReport(
-                    "%s has new certificates, which a running node takes within seconds.".formatted(dataDirectory));
+                    "%s has new certificates, which a running node loads within seconds.".formatted(dataDirectory));
             return addCertificates(report, hosts, certificates, authorities);
         } finally {
             PrivateFiles.deleteTree(workshop);
@@ -110,13 +111,14 @@ final class Securing {
     }
 
     /** Writes a file from which the node creates an administrator at its next start. */
+    @SuppressWarnings("try") // The lock only needs to be held.
     SecureReport addAdministrator(String user) throws IOException, StartupFailedException {
         requireSecured();
         try (Closeable lock = lock()) {
             Administrator administrator = administrator(user);
             folder.put(administrator);
             owner.takeWithFiles(folder.path());
-            return new SecureReport("%s has this administrator from its next start on.".formatted(dataDirectory))
+            return new SecureReport("%s will have this administrator after its next start.".formatted(dataDirectory))
                     .administrator(administrator)
                     .ca(folder.ca());
         }
@@ -126,13 +128,13 @@ final class Securing {
     SecureReport addClient(AuthorityFolders authorityFolders, String user, Path file)
             throws IOException, InterruptedException, StartupFailedException {
         if (Files.exists(file)) {
-            throw refused("%s is there already; delete it, or run this in another directory".formatted(file));
+            throw refused("%s already exists; delete it, or run this command in another directory".formatted(file));
         }
         Path beside = file.resolveSibling(file.getFileName() + ".making");
         try (Authorities authorities = open(authorityFolders)) {
             Signed signed = authorities.signClient(user, PrivateFiles.createFolder(beside));
             PrivateFiles.write(file, signed.identity());
-            return new SecureReport("Whoever has this file is %s for the nodes of this authority.".formatted(user))
+            return new SecureReport("Anyone who has this file can authenticate as %s to the nodes that trust this certificate authority.".formatted(user))
                     .user(user)
                     .certificate(file)
                     .end(signed.end());
@@ -143,7 +145,7 @@ final class Securing {
 
     private void requireSecured() throws StartupFailedException {
         if (!folder.exists()) {
-            throw refused("%s is not secured; 'mq secure' without this option does that".formatted(dataDirectory));
+            throw refused("%s is not secured; run 'mq secure' without this option first".formatted(dataDirectory));
         }
     }
 
@@ -159,7 +161,7 @@ final class Securing {
         Path usual = usualAuthorityFolder();
         if (folders.existing().isEmpty() && !Files.exists(usual)) {
             throw refused(
-                    "there is no %s; say by --authority where the authority's folder is. If it is lost, --renew --new-authority DIR makes another one, for all nodes and clients to trust"
+                    "%s does not exist; set --authority to the directory of the certificate authority. If it is lost, create a new one with --renew --new-authority DIR, which all nodes and clients must then trust"
                             .formatted(usual));
         }
         return Authorities.open(folders.existing().orElse(usual));

@@ -32,8 +32,8 @@ record SecurityFolder(Path path) {
     private static final String ADMINISTRATOR = "first-administrator.properties";
 
     private static final String SETTINGS = """
-            # Made by 'mq secure'. Holds for each start in this data directory; options, system properties, the environment
-            # and the file of --config are stronger. Relative paths start here.
+            # Created by 'mq secure'. Applies to every start in this data directory. Options, system properties, the
+            # environment and the --config file take precedence. Paths are relative to this file.
             mq.tls.certificate = server.pem
             mq.tls.client-authority = ca.pem
             mq.cluster.tls.keystore = node.pem

@@ -22,17 +22,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "mq",
         customSynopsis = "mq server [OPTIONS]",
-        description = "Starts an mq node, with everything in it.",
+        description = "Starts a self-contained mq node.",
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "What an option says may be said elsewhere, too: --log-level=debug is mq.log-level=debug in the file of"
-                    + " --config, MQ_LOG_LEVEL=debug in the environment, -Dmq.log-level=debug as a Java system property."
-                    + " docs/reference/configuration.md has the bounds.",
+            "Each option can also be set in other ways: --log-level=debug is mq.log-level=debug in the"
+                    + " --config file, MQ_LOG_LEVEL=debug in the environment, or -Dmq.log-level=debug as a Java"
+                    + " system property. docs/reference/configuration.md lists the allowed values.",
             "",
-            "Exit status: 0 stopped as asked, 1 internal error, 2 bad option or setting, 3 data directory in use, 4"
-                    + " data directory unusable, 5 data of a newer mq, 6 damaged data, 7 address not available, 8 disk"
-                    + " full."
+            "Exit status: 0 normal shutdown, 1 internal error, 2 bad option or setting, 3 data directory"
+                    + " in use, 4 data directory unusable, 5 data of a newer mq, 6 damaged data, 7 address not"
+                    + " available, 8 disk full."
         },
         versionProvider = ServerCommand.Version.class,
         subcommands = {SecureCommand.class, InspectCommand.class},
@@ -46,10 +46,12 @@ public final class ServerCommand implements Callable<Integer> {
             .map(noun -> noun.getAnnotation(Command.class))
             .toList();
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option.
     private boolean isHelpWanted;
 
     @Option(names = "--version", versionHelp = true, description = "Show the version and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option.
     private boolean isVersionWanted;
 
     public static void main(String[] args) throws IOException {
@@ -81,7 +83,7 @@ public final class ServerCommand implements Callable<Integer> {
     /** Creates a placeholder subcommand, so that a CLI command group appears in the help and in suggestions. */
     private static CommandSpec listed(Command noun, CommandLine commandLine) {
         Runnable misplaced = () -> {
-            throw new ParameterException(commandLine, noun.name() + " has to be the first word");
+            throw new ParameterException(commandLine, noun.name() + " must be the first argument");
         };
         CommandSpec command = CommandSpec.wrapWithoutInspection(misplaced);
         command.usageMessage().description(noun.description());
@@ -95,9 +97,9 @@ public final class ServerCommand implements Callable<Integer> {
         e.getCommandLine()
                 .getErr()
                 .printf(
-                        "mq: %s%s; --help lists what there is%n",
+                        "mq: %s%s; see --help for usage%n",
                         e.getMessage().replaceFirst("^Error: ", ""),
-                        near.isEmpty() ? "" : ", near is " + String.join(" or ", near));
+                        near.isEmpty() ? "" : ", you may have meant " + String.join(" or ", near));
         return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
     }
 

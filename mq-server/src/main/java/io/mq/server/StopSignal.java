@@ -1,11 +1,11 @@
 package io.mq.server;
 
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import sun.misc.Signal;
 
 /**
  * Handles SIGTERM and SIGINT for an orderly shutdown. The JVM's default handling would close the log at once, run all
@@ -22,9 +22,29 @@ final class StopSignal {
 
     static StopSignal install() {
         StopSignal signal = new StopSignal();
-        Signal.handle(new Signal("TERM"), s -> signal.receive());
-        Signal.handle(new Signal("INT"), s -> signal.receive());
+        signal.handle("TERM");
+        signal.handle("INT");
         return signal;
+    }
+
+    /** Calls {@code sun.misc.Signal} by reflection, because javac's warning about direct use cannot be suppressed. */
+    private void handle(String name) {
+        try {
+            Class<?> signalType = Class.forName("sun.misc.Signal");
+            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+            Object handler = Proxy.newProxyInstance(
+                    StopSignal.class.getClassLoader(), new Class<?>[] {handlerType}, (proxy, method, arguments) -> {
+                        if (!method.getName().equals("handle")) {
+                            return method.invoke(this, arguments);
+                        }
+                        receive();
+                        return null;
+                    });
+            Object signal = signalType.getConstructor(String.class).newInstance(name);
+            signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot install a handler for SIG" + name, e);
+        }
     }
 
     private void receive() {
@@ -56,7 +76,7 @@ final class StopSignal {
         // Print a thread dump to show what is stuck. It includes only the top frames of each thread, so it is fast.
         Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                 .forEach(System.err::print);
-        System.err.println("mq: did not finish in time and ends now; the next start recovers everything acknowledged");
+        System.err.println("mq: shutdown timed out, exiting now; the next start recovers all acknowledged data");
         Runtime.getRuntime().halt(StartupFailedException.INTERNAL);
     }
 }

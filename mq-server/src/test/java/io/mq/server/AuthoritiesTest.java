@@ -35,7 +35,7 @@ class AuthoritiesTest {
     private static Map<Purpose, Signed> second;
     private static Signed client;
 
-    /** Each takes the JDK's keytool a second or two. */
+    /** The tests share these certificates, because keytool takes a second or two for each. */
     @BeforeAll
     static void signTwice() throws Exception {
         folder = directory.resolve("authority");
@@ -121,6 +121,6 @@ class AuthoritiesTest {
     void folderWithoutAuthoritiesIsNamed() {
         assertThatThrownBy(() -> Authorities.open(directory))
                 .isInstanceOf(StartupFailedException.class)
-                .hasMessageContaining("%s has no authorities", directory);
+                .hasMessageContaining("%s has no certificate authorities", directory);
     }
 }

@@ -11,7 +11,7 @@ final class Jars {
 
     private Jars() {}
 
-    /** @param files their contents, by path */
+    /** Creates a jar from file contents, keyed by path. */
     static byte[] of(Map<String, byte[]> files) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** In processes of their own, since Java reads its limits once. */
+/** Uses child processes, because the JVM reads its DNS cache settings only once. */
 class NameCacheTest {
 
     @TempDir
