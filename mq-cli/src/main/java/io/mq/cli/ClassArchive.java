@@ -59,7 +59,7 @@ public final class ClassArchive {
                 .start();
         if (!process.waitFor(STEP_SECONDS_MAX, TimeUnit.SECONDS) || process.exitValue() != 0) {
             process.destroyForcibly();
-            throw new IOException(String.join(" ", command) + " has failed");
+            throw new IOException(String.join(" ", command) + " failed");
         }
     }
 }

@@ -54,13 +54,13 @@ final class Grammar {
      */
     private static final Map<String, String> LAUNCHED = Map.of(
             "server", "Start a node.",
-            "secure", "Switch TLS and sign-in on for a data directory.",
-            "inspect", "Look for damage in a data directory.",
-            "bench", "Measure a node, beside what it is compared with.",
-            "chaos", "Break a node or a cluster under load, and look for lost messages.",
-            "test", "Run the fast tests, or with --slow the others.",
+            "secure", "Enable TLS and authentication for a data directory.",
+            "inspect", "Check a data directory for corruption.",
+            "bench", "Run benchmarks, including comparisons with other brokers.",
+            "chaos", "Inject faults into a node or cluster under load, and check for lost messages.",
+            "test", "Run the fast tests, or the slow tests with --slow.",
             "verify", "Build everything and run all tests.",
-            "package", "Build the archive, the Debian package and the client's repository.");
+            "package", "Build the archive, the Debian package and the Java client's Maven repository.");
 
     private static final List<String> FIRST_VERBS = List.of("list", "describe", "create", "add", "save");
 
@@ -72,11 +72,12 @@ final class Grammar {
      */
     static CommandLine of(Call call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
-        root.usageMessage().description("Work with a message queue: one node, or a cluster through any of its nodes.");
+        root.usageMessage().description("The command-line client for mq. It connects to a standalone node or to any node of a"
+                    + " cluster.");
         root.addOption(OptionSpec.builder("--help", "-h")
                 .usageHelp(true)
                 .scopeType(ScopeType.INHERIT)
-                .description("Show this and exit.")
+                .description("Show this help and exit.")
                 .build());
         root.addOption(OptionSpec.builder("--version")
                 .versionHelp(true)

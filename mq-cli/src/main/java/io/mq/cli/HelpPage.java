@@ -55,9 +55,9 @@ final class HelpPage {
                 command.options().stream().filter(OptionSpec::inherited).map(HelpPage::row));
         Stream.of(command.usageMessage().footer()).forEach(this::paragraph);
         if (command.aliases().length > 0) {
-            paragraph("Other names: " + String.join(", ", command.aliases()) + ".");
+            paragraph("Aliases: " + String.join(", ", command.aliases()) + ".");
         }
-        paragraph("Exit status: 0 done, 1 refused or failed, 2 wrong call.");
+        paragraph("Exit status: 0 success, 1 refused or failed, 2 usage error.");
         return text.toString();
     }
 

@@ -20,14 +20,14 @@ final class Mistakes {
     private static final String QUEUE =
             "a queue is a topic with a queue group: 'mq topic create jobs', then 'mq consume jobs --queue workers'";
     private static final String TOPIC_FIRST = "the topic is an argument, as in 'mq consume orders'";
-    private static final String SERVER = "--server names a node's HTTP address";
+    private static final String SERVER = "use --server with a node's HTTP address";
     private static final String PEEK = "'mq message search TOPIC' shows messages without consuming them";
 
     private static final String REPLICAS =
-            "a cluster keeps as many copies of each topic as its replication factor says";
+            "replication is configured for the whole cluster, not per topic";
     private static final String BARE_NAME = "the group is an argument, as in 'mq group describe billing'";
-    private static final String ACKS = "--queue makes a group whose workers take and acknowledge single messages";
-    private static final String SUBJECTS = "a topic has one name; a group chooses among its messages with --filter";
+    private static final String ACKS = "use --queue to create a group whose workers acknowledge messages individually";
+    private static final String SUBJECTS = "topics have no subjects; a group selects messages with --filter";
 
     /**
      * Matches rabbitmqadmin-style arguments such as {@code name=orders}, which are never valid topic or group names.
@@ -39,58 +39,60 @@ final class Mistakes {
      * {@code "seek --group"} applies to one subcommand only.
      */
     private static final Map<String, String> FOREIGN = Map.ofEntries(
-            Map.entry("-P", "'mq publish TOPIC' publishes"),
-            Map.entry("-C", "'mq consume TOPIC' consumes"),
-            Map.entry("-L", "'mq topic list' and 'mq cluster describe' show what there is"),
+            Map.entry("-P", "use 'mq publish TOPIC' to publish"),
+            Map.entry("-C", "use 'mq consume TOPIC' to consume"),
+            Map.entry("-L", "'mq topic list' and 'mq cluster describe' show the metadata"),
             Map.entry("-t", TOPIC_FIRST),
             Map.entry("--topic", TOPIC_FIRST),
             Map.entry("-b", SERVER),
             Map.entry("--bootstrap-server", SERVER),
             Map.entry("--host", SERVER),
-            Map.entry("--password", "others could read it there: use MQ_PASSWORD or --password-file"),
+            Map.entry("--password", "other users can see command lines, so use MQ_PASSWORD or --password-file"),
             Map.entry("--subjects", SUBJECTS),
             Map.entry("subjects", SUBJECTS),
-            Map.entry("exchanges", "messages go to topics, which 'mq topic list' shows; groups choose with --filter"),
+            Map.entry("exchanges", "messages go to topics (see 'mq topic list'), and groups select messages with --filter"),
             Map.entry("--replicas", REPLICAS),
             Map.entry("--replication-factor", REPLICAS),
-            Map.entry("--storage", "every topic is on disk; leave it out"),
-            Map.entry("--defaults", "what is left out has its default, and nothing is asked"),
+            Map.entry("--storage", "all topics are stored on disk, so omit this option"),
+            Map.entry("--defaults", "omitted settings always get their defaults, without a prompt"),
             Map.entry("--pull", ACKS),
             Map.entry("--ack", ACKS),
-            Map.entry("create --wait", "--lease says how long a worker has to acknowledge"),
+            Map.entry("create --wait", "--lease sets how long a worker has to acknowledge a message"),
             Map.entry("--headers-only", "--format '%h\\n' prints only the headers"),
-            Map.entry("consume -D", "--format '%s,' prints a comma behind each message"),
-            Map.entry("consume -u", "messages are printed as they come; leave it out"),
+            Map.entry("consume -D", "--format '%s,' prints a comma after each message"),
+            Map.entry("consume -u", "messages are always printed as they arrive, so omit this option"),
             Map.entry("-Q", "'mq topic describe TOPIC' shows the offsets of each partition"),
             Map.entry("describe --group", BARE_NAME),
             Map.entry("seek --group", BARE_NAME),
             Map.entry("delete --group", BARE_NAME),
-            Map.entry("seek --to-offset", "write --to OFFSET"),
-            Map.entry("seek --to-datetime", "write --to TIME, with its zone"),
-            Map.entry("seek --execute", "it moves the group unless --dry-run is given"),
-            Map.entry("--max-bytes", "--retention-bytes bounds each partition"),
+            Map.entry("seek --to-offset", "use --to OFFSET"),
+            Map.entry("seek --to-datetime", "use --to TIME, with a time zone"),
+            Map.entry("seek --execute", "the seek is executed unless you specify --dry-run"),
+            Map.entry("--max-bytes", "--retention-bytes limits the size of each partition"),
             Map.entry("publish --count", "'seq 100 | mq publish TOPIC' publishes many messages"),
             Map.entry("--last", "'mq tail TOPIC -n 1' begins with the last message"),
             Map.entry("--new", "'mq tail TOPIC -n 0' prints only new messages"),
-            Map.entry("--raw", "a file or pipe gets bare payloads anyway"),
-            Map.entry("--to-earliest", "write --to earliest"),
-            Map.entry("--to-latest", "write --to latest"),
-            Map.entry("delete -f", "--force does not ask first"),
+            Map.entry("--raw", "files and pipes always receive raw payloads"),
+            Map.entry("--to-earliest", "use --to earliest"),
+            Map.entry("--to-latest", "use --to latest"),
+            Map.entry("delete -f", "use --force to skip the confirmation"),
             Map.entry("queue", QUEUE),
-            Map.entry("queues", "'mq group list' shows queue groups, and what waits for them"),
+            Map.entry("queues", "'mq group list' shows queue groups and their lag"),
             Map.entry("view", PEEK),
             Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
             Map.entry("get", PEEK),
-            Map.entry("rmm", "a topic loses no single message; 'mq group skip' has a queue group give one up"),
+            Map.entry("rmm", "individual messages cannot be deleted from a topic; 'mq group skip' drops a message"
+                    + " from a queue group"),
             Map.entry("copy", "'mq consume FROM --exit --json | mq publish TO --json' copies messages"),
-            Map.entry("export", "'mq backup save TOPIC FILE' saves a topic, 'mq dead-letters export' dead letters"),
-            Map.entry("request", "there are no replies; publish to one topic, and consume the answer from another"),
-            Map.entry("connections", "'mq group describe GROUP' shows who is connected"),
+            Map.entry("export", "'mq backup save TOPIC FILE' saves a topic, and 'mq dead-letters export' exports dead letters"),
+            Map.entry("request", "request-reply is not built in; publish to one topic, and consume the reply from another"),
+            Map.entry("connections", "'mq group describe GROUP' shows the connected consumers"),
             Map.entry("nodes", "'mq cluster describe' shows the nodes"),
-            Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' takes the next message"),
+            Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' consumes the next message"),
             Map.entry(
                     "purge",
-                    "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' drops messages"));
+                    "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' deletes the"
+                    + " messages"));
 
     private Mistakes() {}
 
@@ -101,7 +103,7 @@ final class Mistakes {
     static void check(CommandSpec command) {
         if (Grammar.isLaunched(command)) {
             throw ExitException.wrongCall(
-                    "'%1$s' has to be the first word, as in 'mq %1$s --help'".formatted(command.name()));
+                    "'%1$s' must be the first argument, as in 'mq %1$s --help'".formatted(command.name()));
         }
         unmatched(command).ifPresent(text -> {
             throw ExitException.wrongCall(text);
@@ -114,7 +116,7 @@ final class Mistakes {
                 .findFirst()
                 .ifPresent(word -> {
                     throw ExitException.wrongCall(
-                            "write '%s' for '%s'; %s".formatted(word.group(1), word.group(), usage(command)));
+                            "use '%s' instead of '%s'; %s".formatted(word.group(1), word.group(), usage(command)));
                 });
     }
 
@@ -149,8 +151,8 @@ final class Mistakes {
             // Users of nats tend to add a topic here, because its consumer commands take a stream name first.
             boolean isOfGroup = command.parent().userObject() instanceof GroupCommand
                     && command.positionalParameters().size() == 1;
-            return "'%s' is a word too many%s; %s"
-                    .formatted(word, isOfGroup ? ", since a group is not tied to a topic" : "", usage(command));
+            return "unexpected argument '%s'%s; %s"
+                    .formatted(word, isOfGroup ? " (a group is not tied to a topic)" : "", usage(command));
         }
         return "'%s' has no command '%s'; %s"
                 .formatted(command.qualifiedName(), word, meant(command, word).orElse(help(command)));
@@ -179,7 +181,7 @@ final class Mistakes {
     }
 
     private static String nearest(CommandLine command) {
-        return "the nearest is '" + command.getCommandSpec().qualifiedName() + "'";
+        return "the closest match is '" + command.getCommandSpec().qualifiedName() + "'";
     }
 
     private static String usage(CommandSpec command) {
@@ -187,6 +189,6 @@ final class Mistakes {
     }
 
     private static String help(CommandSpec command) {
-        return "'" + command.qualifiedName() + " --help' lists what there is";
+        return "'" + command.qualifiedName() + " --help' lists the commands and options";
     }
 }

@@ -116,7 +116,8 @@ public final class Mq {
         // Java substitutes U+FFFD for argument bytes that it cannot decode in the current locale.
         if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
             throw ExitException.wrongCall(
-                    "an argument is not text in this locale; set LC_ALL=C.UTF-8, or give it on standard input");
+                    "an argument cannot be decoded in the current locale; set LC_ALL=C.UTF-8, or pass it"
+                    + " on standard input");
         }
         try {
             ParseResult parsed = Grammar.of(new Call(shell), shell, words).parseArgs(words.toArray(String[]::new));
@@ -130,7 +131,7 @@ public final class Mq {
             } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
                 shell.out().text(HelpPage.of(command));
             } else if (!command.subcommands().isEmpty()) {
-                throw ExitException.wrongCall("'%s' needs one of: %s"
+                throw ExitException.wrongCall("'%s' requires a subcommand: %s"
                         .formatted(command.qualifiedName(), String.join(", ", Grammar.namesBelow(command))));
             } else {
                 new CommandLine.RunLast().execute(parsed);

@@ -48,7 +48,7 @@ class AccessCommandTest extends WithRecordingNode {
 
     @Test
     void nobodyIsAskedWhereTheCommandIsWrong() {
-        assertThat(mq.run("access delete-user ' '").failed(2)).contains("A name is empty");
+        assertThat(mq.run("access delete-user ' '").failed(2)).contains("a name must not be empty");
         assertThat(mq.run("access set-password alice --new-password-file none").failed(2))
                 .contains("cannot be read");
         assertThat(asked).isEmpty();

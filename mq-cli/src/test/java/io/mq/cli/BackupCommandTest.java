@@ -22,7 +22,7 @@ class BackupCommandTest extends WithRecordingNode {
 
     private static final String MESSAGES = "/api/v1/topics/t/partitions/0/messages";
 
-    /** Offsets 0 and 1 are kept copies. */
+    /** Responses by request URI. Offsets 0 and 1 are messages that a queue group keeps beyond retention. */
     private static final Map<String, String> ANSWERS = Map.of(
             "/api/v1/topics/t",
             "{\"name\": \"t\", \"partitions\": [{\"partition\": 0, \"startOffset\": 2, \"endOffset\": 6}]}",

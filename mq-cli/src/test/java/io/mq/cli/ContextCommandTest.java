@@ -81,7 +81,7 @@ class ContextCommandTest extends WithRecordingNode {
 
     @Test
     void mistypedContextLeadsToNoOther() {
-        assertThat(mq.run("status --context prdo").failed(2)).contains("the nearest is 'prod'");
+        assertThat(mq.run("status --context prdo").failed(2)).contains("the closest match is 'prod'");
         assertThat(asked).isEmpty();
     }
 
@@ -89,7 +89,7 @@ class ContextCommandTest extends WithRecordingNode {
     void damagedFileIsNamedAndLeftAlone() throws IOException {
         Files.writeString(file, "{\"contexts\":");
 
-        assertThat(mq.run("context add other").failed(1)).contains(file + " is not JSON");
+        assertThat(mq.run("context add other").failed(1)).contains(file + " is not valid JSON");
         assertThat(file).hasContent("{\"contexts\":");
     }
 }

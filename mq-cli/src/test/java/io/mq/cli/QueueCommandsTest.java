@@ -42,7 +42,7 @@ class QueueCommandsTest extends WithRecordingNode {
     void messageThatIsLeftAsItWasIsAFailure(String verb) {
         answers = request -> "{\"changed\": 1}";
 
-        assertThat(mq.run("group " + verb + " g t -m 0:1,0:2").failed(1)).contains("1 message left alone");
+        assertThat(mq.run("group " + verb + " g t -m 0:1,0:2").failed(1)).contains("1 message left unchanged");
         mq.run("group " + verb + " g t -m 0:1,0:1").ok();
     }
 

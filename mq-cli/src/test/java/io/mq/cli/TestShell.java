@@ -30,13 +30,13 @@ public record TestShell(Path home, Map<String, String> environment, String termi
             return new String(bytes, UTF_8);
         }
 
-        /** The output of a command that has to have succeeded. */
+        /** Asserts that the command succeeded, and returns its standard output. */
         public String ok() {
             failed(0);
             return output();
         }
 
-        /** The errors of a command that has to have ended with this status. */
+        /** Asserts the exit status, and returns the command's standard error. */
         public String failed(int expected) {
             assertThat(status).as("the status after: %s", errors).isEqualTo(expected);
             return errors;
@@ -57,7 +57,7 @@ public record TestShell(Path home, Map<String, String> environment, String termi
         return new TestShell(home, environment, "012");
     }
 
-    /** @param line what stands behind {@code mq}; whole words may be in quotes */
+    /** @param line the arguments after {@code mq}; an argument may be enclosed in quotes */
     public Result run(String line) {
         return run(line, "");
     }

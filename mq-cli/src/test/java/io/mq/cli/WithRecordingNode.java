@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For tests of what is asked of a node, and of whom. What a real node answers is a matter of the system tests. */
+/** Base class with a mock node that records the CLI's requests. The system tests cover a real node's responses. */
 public abstract class WithRecordingNode {
 
     protected final List<String> asked = new CopyOnWriteArrayList<>();

@@ -95,15 +95,15 @@ public final class BackupFile {
             Lines lines = new Lines(Channels.newChannel(in), "the backup " + path, stop);
             Json head = json(lines.next())
                     .filter(first -> first.has(MARK))
-                    .orElseThrow(() -> ExitException.failed(path + " was not made by 'mq backup save'"));
+                    .orElseThrow(() -> ExitException.failed(path + " was not created by 'mq backup save'"));
             if (head.number(MARK) != FORMAT) {
-                throw ExitException.failed(path + " was made by a newer mq; restore it with that");
+                throw ExitException.failed(path + " was created by a newer version of mq; restore it with that version");
             }
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
                 Received message = json(line)
                         .flatMap(BackupFile::message)
                         .orElseThrow(() -> ExitException.failed(
-                                "the backup %s is damaged in line %s".formatted(path, lines.number())));
+                                "the backup %s is damaged at line %s".formatted(path, lines.number())));
                 action.accept(message, lines.number());
             }
             return head.with("messages", lines.number() - 1);

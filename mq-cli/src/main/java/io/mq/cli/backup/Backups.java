@@ -41,19 +41,19 @@ public final class Backups {
                 if (!skipsDamaged) {
                     throw ExitException.failed(damage + "; --skip-damaged saves all other messages");
                 }
-                shell.note("Left out, as " + damage);
+                shell.note("Not saved: " + damage);
             });
             file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
         noteLeftOut("expired or no longer readable", messages.missing(), "message");
         noteLeftOut("not due yet", topic.number("scheduled"), "message");
-        noteLeftOut("they are in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
+        noteLeftOut("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
         return messages.saved();
     }
 
     private void noteLeftOut(String why, long count, String noun) {
         if (count > 0) {
-            shell.note("Left out, as %s: %s".formatted(why, Units.count(count, noun)));
+            shell.note("Not saved (%s): %s".formatted(why, Units.count(count, noun)));
         }
     }
 
@@ -69,7 +69,7 @@ public final class Backups {
                 || !rest.create(
                         Route.of("topics"), Json.of("name", name).with("partitions", head.number("partitions")))) {
             throw ExitException.failed(
-                    "there is a topic '%s' already; name another behind the file, or delete it first".formatted(name));
+                    "topic '%s' already exists; specify another name after the file, or delete the topic first".formatted(name));
         }
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");
@@ -94,9 +94,9 @@ public final class Backups {
     private String undo(Route topic, String name) {
         try {
             rest.send("DELETE", topic, null);
-            return "the unfinished topic '%s' was deleted again".formatted(name);
+            return "the partially restored topic '%s' was deleted".formatted(name);
         } catch (ExitException e) {
-            return "topic '%s' is unfinished and could not be deleted: %s".formatted(name, e.getMessage());
+            return "the partially restored topic '%s' could not be deleted: %s".formatted(name, e.getMessage());
         }
     }
 }

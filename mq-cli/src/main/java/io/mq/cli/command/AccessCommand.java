@@ -10,16 +10,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "access",
-        description = "Show and change who may do what: rules, tokens, quotas and the audit.",
-        footer = "A rule is for alice or role:intern, allows or denies publish, consume, describe, create, alter,"
-                + " delete, seek, administer or all, for topic:orders, group:billing or cluster. Names may end with a"
-                + " star; %%u in them is the user's own.")
+        description = "Manage access rules, tokens and quotas, and view the audit log.",
+        footer = "A rule allows or denies operations on a resource for a subject. The subject is a"
+                    + " user (alice) or a role (role:intern). The operations are publish, consume,"
+                    + " describe, create, alter, delete, seek, administer and all. The resource is"
+                    + " topic:NAME, group:NAME or cluster. NAME may end with the wildcard *, and %%u in"
+                    + " NAME stands for the caller's user name.")
 public record AccessCommand(Call call) {
 
     private static final String ROLE = "role:";
     private static final String USER = "user:";
 
-    @Command(name = "me", aliases = "whoami", description = "Show who is asking.")
+    @Command(name = "me", aliases = "whoami", description = "Show the authenticated user.")
     void me() {
         call.relay("GET", Route.of("access", "me"), null);
     }
@@ -51,24 +53,24 @@ public record AccessCommand(Call call) {
         new UserCommand(call).delete(name);
     }
 
-    @Command(name = "rules", description = "List the rules that were made; the roles from the start have their own.")
+    @Command(name = "rules", description = "List access rules, except the predefined rules of the built-in roles.")
     void rules() {
         call.relay("GET", Route.of("access", "rules"), null);
     }
 
-    @Command(name = "allow", description = "Allow a user, or all with a role, to do something.")
+    @Command(name = "allow", description = "Add a rule that allows operations for a user or role.")
     void allow(
-            @Parameters(paramLabel = "WHO") String subject,
+            @Parameters(paramLabel = "SUBJECT") String subject,
             @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "WHAT") String resource) {
+            @Parameters(paramLabel = "RESOURCE") String resource) {
         addRule("allow", subject, operations, resource);
     }
 
-    @Command(name = "deny", description = "Deny it, whatever else is allowed.")
+    @Command(name = "deny", description = "Add a rule that denies operations for a user or role. Deny rules override allow rules.")
     void deny(
-            @Parameters(paramLabel = "WHO") String subject,
+            @Parameters(paramLabel = "SUBJECT") String subject,
             @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "WHAT") String resource) {
+            @Parameters(paramLabel = "RESOURCE") String resource) {
         addRule("deny", subject, operations, resource);
     }
 
@@ -99,11 +101,11 @@ public record AccessCommand(Call call) {
         call.relay("DELETE", Route.of("access", "rules", id), null);
     }
 
-    @Command(name = "why", description = "Tell which rule lets somebody do something, or keeps them from it.")
+    @Command(name = "why", description = "Show which rule allows or denies an operation for a user.")
     void explain(
             @Parameters(paramLabel = "USER") String user,
             @Parameters(paramLabel = "OPERATION") String operation,
-            @Parameters(paramLabel = "WHAT") String resource) {
+            @Parameters(paramLabel = "RESOURCE") String resource) {
         call.relay(
                 "GET",
                 Route.of("access", "why")
@@ -113,33 +115,33 @@ public record AccessCommand(Call call) {
                 null);
     }
 
-    @Command(name = "quotas", description = "List how much users and roles may use.")
+    @Command(name = "quotas", description = "List the quotas of users and roles.")
     void quotas() {
         call.relay("GET", Route.of("access", "quotas"), null);
     }
 
     @Command(
             name = "set-quota",
-            description = "Bound what a user, or each user with a role, may use. What is left out has no bound.")
+            description = "Set the quota of a user, or of each user with a role. An omitted option means no limit.")
     void setQuota(
-            @Parameters(paramLabel = "WHO") String subject,
-            @Option(names = "--publish-bytes", paramLabel = "N", description = "Bytes sent to a node each second.")
+            @Parameters(paramLabel = "SUBJECT") String subject,
+            @Option(names = "--publish-bytes", paramLabel = "N", description = "Maximum bytes published per second, per node.")
                     Long publishBytes,
-            @Option(names = "--consume-bytes", paramLabel = "N", description = "Bytes read from a node each second.")
+            @Option(names = "--consume-bytes", paramLabel = "N", description = "Maximum bytes consumed per second, per node.")
                     Long consumeBytes,
             @Option(
                             names = "--publish-messages",
                             paramLabel = "N",
-                            description = "Messages sent to a node each second.")
+                            description = "Maximum messages published per second, per node.")
                     Long publishMessages,
             @Option(
                             names = "--consume-messages",
                             paramLabel = "N",
-                            description = "Messages read from a node each second.")
+                            description = "Maximum messages consumed per second, per node.")
                     Long consumeMessages,
-            @Option(names = "--connections", paramLabel = "N", description = "Open gRPC connections to a node.")
+            @Option(names = "--connections", paramLabel = "N", description = "Maximum open gRPC connections per node.")
                     Long connections,
-            @Option(names = "--topics", paramLabel = "N", description = "Topics that the user has created.")
+            @Option(names = "--topics", paramLabel = "N", description = "Maximum number of topics created by the user.")
                     Long topics) {
         Json quota = who(subject)
                 .with("publishBytes", publishBytes)
@@ -151,31 +153,31 @@ public record AccessCommand(Call call) {
         call.relay("PUT", Route.of("access", "quotas"), quota);
     }
 
-    @Command(name = "delete-quota", description = "Let somebody send and read as much as they like.")
-    void deleteQuota(@Parameters(paramLabel = "WHO") String subject) {
+    @Command(name = "delete-quota", description = "Delete the quota of a user or role.")
+    void deleteQuota(@Parameters(paramLabel = "SUBJECT") String subject) {
         Json who = who(subject);
         String kind = who.has("role") ? "role" : "user";
         call.confirmTarget("Delete the quota of " + subject);
         call.relay("DELETE", Route.of("access", "quotas").with(kind, who.text(kind)), null);
     }
 
-    @Command(name = "tokens", description = "List tokens: all for an administrator, their own for others.")
+    @Command(name = "tokens", description = "List your tokens, or all tokens if you are an administrator.")
     void tokens() {
         call.relay("GET", Route.of("access", "tokens"), null);
     }
 
-    @Command(name = "create-token", description = "Make a token for a program, and show it this once.")
+    @Command(name = "create-token", description = "Create a token for an application. The token is shown only once.")
     void createToken(
             @Parameters(paramLabel = "LABEL") String label,
-            @Option(names = "--owner", paramLabel = "USER", description = "Whose it is. Default: who asks.")
+            @Option(names = "--owner", paramLabel = "USER", description = "The token's owner. Default: the current user.")
                     String owner,
-            @Option(names = "--expires-in", paramLabel = "DURATION", description = "Such as 90d. Default: never.")
+            @Option(names = "--expires-in", paramLabel = "DURATION", description = "The token's lifetime, such as 90d. Default: no expiry.")
                     String lifetime,
             @Option(
                             names = "--only",
                             paramLabel = "PERMISSION",
-                            description = "What it is good for, as 'publish topic:orders'; may be given again. Default:"
-                                    + " all that its owner may do.")
+                            description = "Restrict the token to a permission, such as 'publish topic:orders'. Repeatable."
+                    + " Default: all permissions of the owner.")
                     List<String> limits) {
         Json token = Json.of("label", label)
                 .with("owner", owner)
@@ -184,21 +186,21 @@ public record AccessCommand(Call call) {
         call.relay("POST", Route.of("access", "tokens"), token);
     }
 
-    @Command(name = "delete-token", description = "Take a token back; open calls with it end.")
+    @Command(name = "delete-token", description = "Revoke a token, and end the open calls that use it.")
     void deleteToken(@Parameters(paramLabel = "ID") String id) {
         call.confirmTarget("Delete token " + id);
         call.relay("DELETE", Route.of("access", "tokens", id), null);
     }
 
-    @Command(name = "audit", description = "List the last changes, refusals and failed sign-ins at this node.")
+    @Command(name = "audit", description = "List this node's recent audit events: changes, denied requests and authentication failures.")
     void audit(
             @Option(
                             names = "--limit",
                             paramLabel = "N",
                             defaultValue = "0",
-                            description = "How many, up to 1000. Default: 100.")
+                            description = "Maximum number of events, up to 1000. Default: 100.")
                     int limit,
-            @Option(names = "--outcome", paramLabel = "done|refused|failed", description = "Only those.")
+            @Option(names = "--outcome", paramLabel = "done|refused|failed", description = "Show only events with this outcome.")
                     String outcome) {
         call.relay("GET", Route.of("access", "audit").with("limit", limit).with("outcome", outcome), null);
     }

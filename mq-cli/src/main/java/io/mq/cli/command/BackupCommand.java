@@ -14,25 +14,25 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Save a topic to a file while the node runs, and restore it.",
+        description = "Back up and restore topics on a running node.",
         footer = "The file is not encrypted. Restored messages have new offsets and timestamps.")
 public record BackupCommand(Call call) {
 
     @Command(
             name = "save",
             aliases = "create",
-            description = "Save a topic's settings and messages, and how far its groups are.")
+            description = "Save a topic's settings, messages and group offsets to a file.")
     void save(
             @Parameters(paramLabel = "TOPIC") String topic,
             @Parameters(paramLabel = "FILE") Path path,
-            @Option(names = "--skip-damaged", description = "Leave out damaged messages, and name them.")
+            @Option(names = "--skip-damaged", description = "Skip and report damaged messages instead of failing.")
                     boolean skipsDamaged) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             // Saving renames a new file to this path, which would replace even a device or a symbolic link.
             Values.require(
-                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a plain file; name one");
+                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a regular file; specify another path");
             if (!call.isSure()) {
-                throw ExitException.failed(path + " is there already; --force replaces it");
+                throw ExitException.failed(path + " already exists; use --force to overwrite it");
             }
         }
         tell("Saved", topic, backups().save(topic, file(path), skipsDamaged));
@@ -41,7 +41,7 @@ public record BackupCommand(Call call) {
     @Command(
             name = "check",
             aliases = {"verify", "info"},
-            description = "Read a backup through and say what it holds. Needs no node.")
+            description = "Verify a backup file and summarize its contents. Does not connect to a node.")
     void check(@Parameters(paramLabel = "FILE") Path path) {
         Json head = file(path).check();
         head.with(
@@ -53,12 +53,12 @@ public record BackupCommand(Call call) {
                         .fields(head.object("config")));
     }
 
-    @Command(name = "restore", description = "Make a new topic of a backup.")
+    @Command(name = "restore", description = "Restore a backup into a new topic.")
     void restore(
             @Parameters(paramLabel = "FILE") Path path,
-            @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: the name that it had.")
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the new topic. Default: the original name.")
                     String name,
-            @Option(names = "--groups", description = "Have its groups go on where they were.") boolean withGroups) {
+            @Option(names = "--groups", description = "Also restore the consumer groups and their positions.") boolean withGroups) {
         Json head = file(path).check();
         String topic = name == null ? head.text("topic") : name;
         backups().restore(file(path), head, topic, withGroups);

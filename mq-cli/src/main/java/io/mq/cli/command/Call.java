@@ -38,7 +38,7 @@ public final class Call {
     @Option(
             names = {"--yes", "-y", "--force"},
             scope = ScopeType.INHERIT,
-            description = "Do not ask first.")
+            description = "Do not prompt for confirmation.")
     private boolean isSure;
 
     private RestClient rest;
@@ -140,8 +140,8 @@ public final class Call {
                 .distinct()
                 .toList();
         if (topics.size() != 1) {
-            throw ExitException.wrongCall("name a topic behind the group: '%s' reads %s"
-                    .formatted(group, topics.isEmpty() ? "none yet" : String.join(", ", topics)));
+            throw ExitException.wrongCall("specify a topic after the group name: '%s' reads %s"
+                    .formatted(group, topics.isEmpty() ? "no topics yet" : String.join(", ", topics)));
         }
         return topics.get(0);
     }

@@ -7,48 +7,49 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cluster",
-        description = "Look at a running cluster, or change it, through any of its nodes.",
-        footer = "'mq cluster dev [--secure] [DIR]' starts three nodes on this machine, to try it out.")
+        description = "Inspect and manage a running cluster through any of its nodes.",
+        footer = "'mq cluster dev [--secure] [DIR]' starts a local three-node cluster for development.")
 public record ClusterCommand(Call call) {
 
     @Command(
             name = "describe",
             aliases = {"info", "status", "list", "ls"},
-            description = "Show nodes, their disks and problems, leaders, replicas and their lag.")
+            description = "Show nodes, disk usage, problems, shard leaders and replica lag.")
     void describe() {
         call.relay("GET", Route.of("cluster"), null);
     }
 
     @Command(
             name = "drain",
-            description = "Have a node lead nothing, so that it can be stopped, until it is resumed or started again.")
+            description = "Move all leadership off a node, so that it can be stopped. The node stays drained"
+                    + " until it is resumed or restarted.")
     void drain(@Parameters(paramLabel = "NODE") String node) {
         call.confirmTarget("Drain node '" + node + "'");
         call.relay("POST", Route.of("cluster", "nodes", node, "drain"), null);
     }
 
-    @Command(name = "resume", description = "Let a drained node lead again.")
+    @Command(name = "resume", description = "Allow a drained node to lead shards again.")
     void resume(@Parameters(paramLabel = "NODE") String node) {
         call.relay("POST", Route.of("cluster", "nodes", node, "resume"), null);
     }
 
-    @Command(name = "remove", description = "Take a node out of the cluster for good, whether it is there or lost.")
+    @Command(name = "remove", description = "Permanently remove a node from the cluster, even if it is unreachable.")
     void remove(@Parameters(paramLabel = "NODE") String node) {
         call.confirmTarget("Remove node '" + node + "'");
         call.relay("DELETE", Route.of("cluster", "nodes", node), null);
     }
 
-    @Command(name = "transfer", description = "Have a node lead a shard.")
+    @Command(name = "transfer", description = "Transfer a shard's leadership to a node.")
     void transfer(@Parameters(paramLabel = "SHARD") String shard, @Parameters(paramLabel = "NODE") String node) {
-        call.confirmTarget("Have node '%s' lead '%s'".formatted(node, shard));
+        call.confirmTarget("Make node '%s' the leader of shard '%s'".formatted(node, shard));
         call.relay("PUT", Route.of("cluster", "shards", shard, "leader"), Json.of("nodeId", node));
     }
 
     @Command(
             name = "upgrade",
-            description = "End the upgrade to a new version: from now on, nodes cannot go back to the one before.")
+            description = "Finish the upgrade to a new version. Nodes cannot be downgraded afterwards.")
     void upgrade() {
-        call.confirmTarget("End the upgrade");
+        call.confirmTarget("Finish the upgrade");
         call.relay("POST", Route.of("cluster", "upgrade"), null);
     }
 }

@@ -4,7 +4,7 @@ import io.mq.cli.shell.Resources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "completion", description = "Print the script with which a shell completes commands and names.")
+@Command(name = "completion", description = "Print a shell completion script.")
 public final class CompletionCommand implements Runnable {
 
     private final Call call;
@@ -18,7 +18,7 @@ public final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        Values.require(shell.matches("bash|zsh|fish"), "there is completion for bash, zsh and fish");
+        Values.require(shell.matches("bash|zsh|fish"), "the shell must be bash, zsh or fish");
         call.shell().out().text(Resources.text("completion/mq." + shell));
     }
 }

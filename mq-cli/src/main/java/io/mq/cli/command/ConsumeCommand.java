@@ -20,11 +20,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         aliases = {"sub", "subscribe"},
-        description = "Print a topic's messages, or run a command for each.",
-        footer = "The command of --exec reads the payload, or with --json the whole message, and has"
-                + " MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP, MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>."
-                + " In a queue group, its exit status 0 acknowledges, 65 makes a dead letter, and others"
-                + " have the message come again. Elsewhere, the first failure ends mq.")
+        description = "Print a topic's messages, or run a command for each message.",
+        footer = "The --exec command receives the payload on standard input, or the whole message with"
+                    + " --json. Its environment has MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP,"
+                    + " MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, exit status 0"
+                    + " acknowledges the message, 65 dead-letters it, and any other status causes a"
+                    + " redelivery. Without a queue group, mq exits at the first failure.")
 public final class ConsumeCommand implements Runnable {
 
     /** The upper limit of {@code --concurrency}. Each running command needs a thread and a process. */
@@ -38,56 +39,56 @@ public final class ConsumeCommand implements Runnable {
     @Option(
             names = {"--group", "-g", "-G"},
             paramLabel = "GROUP",
-            description = "Share the work with its members, and go on where it has left off.")
+            description = "Join this consumer group and resume from its committed offsets.")
     private String group;
 
     @Option(
             names = "--queue",
             paramLabel = "GROUP",
-            description = "The same, and a new group is a queue group, as it is with --exec.")
+            description = "Like --group, but create a missing group as a queue group, as --exec also does.")
     private String queue;
 
     @Option(
             names = {"--from", "-o", "--offset", "--since"},
             paramLabel = "POSITION",
-            description = Position.FORMS + ". Default: earliest.")
+            description = "Where to start: " + Position.FORMS + ". Default: earliest.")
     private Position from;
 
     @Option(
             names = {"--partition", "-p"},
             paramLabel = "N",
-            description = "Default: all.")
+            description = "Use only this partition. Default: all partitions.")
     private Integer partition;
 
     @Option(
             names = {"--count", "-n", "-c", "--max-messages"},
             paramLabel = "N",
-            description = "End after so many.")
+            description = "Exit after N messages.")
     private Long count = Long.MAX_VALUE;
 
     @Option(
             names = {"--exit", "-e"},
-            description = "End with what is there, instead of waiting for more.")
+            description = "Exit after the existing messages instead of waiting for new ones.")
     private boolean exitsAtEnd;
 
     @Option(
             names = "--timeout",
-            paramLabel = "SPAN",
-            description = "End when nothing has come for so long, such as 5s.")
+            paramLabel = "DURATION",
+            description = "Exit when no message has arrived for this duration, such as 5s.")
     private Duration timeout;
 
-    @Option(names = "--exec", paramLabel = "COMMAND", description = "Have sh run this for each message.")
+    @Option(names = "--exec", paramLabel = "COMMAND", description = "Run this command with sh for each message.")
     private String command;
 
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "Commands at a time, in a queue group. Default: 1.")
+            description = "Number of --exec commands to run in parallel, in a queue group. Default: 1.")
     private Integer concurrency = 1;
 
     @Option(
             names = {"--quiet", "-q"},
-            description = "Do not say on a terminal that it waits.")
+            description = "Do not print the terminal hint about waiting for messages.")
     private boolean isQuiet;
 
     @Mixin
@@ -131,18 +132,19 @@ public final class ConsumeCommand implements Runnable {
         if (queue != null
                 && known.filter(it -> it.text("ackMode").equals("LOG")).isPresent()) {
             throw ExitException.failed(
-                    "'%1$s' is a log group; read it with --group, or convert it for good with 'mq group alter %1$s --queue'"
+                    "'%1$s' is a log group; read it with --group, or convert it permanently with 'mq group alter %1$s --queue'"
                             .formatted(queue));
         }
         boolean isQueue = queue != null
                 || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
         Values.require(
-                concurrency == 1 || (isQueue && command != null), "--concurrency is for --exec in a queue group");
+                concurrency == 1 || (isQueue && command != null), "--concurrency requires --exec and a queue group");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
-            shell.note("The group goes on where it has left off, whatever --from says; 'mq group seek' moves it.");
+            shell.note("The group resumes from its committed offsets regardless of --from; use 'mq group"
+                    + " seek' to change them.");
         }
         if (!exitsAtEnd && count == Long.MAX_VALUE && timeout == null && !isQuiet) {
-            shell.hint("Reading '" + topic + "' until Ctrl-C; --exit would end with what is there.");
+            shell.hint("Reading '" + topic + "' until Ctrl-C; use --exit to stop after the existing messages.");
         }
         if (isQueue) {
             new QueueReader(reading, sink, shell).read(call.rest(), concurrency);
@@ -153,14 +155,14 @@ public final class ConsumeCommand implements Runnable {
 
     private Reading reading() {
         Optional<String> member = Optional.ofNullable(queue == null ? group : queue);
-        Values.require(group == null || queue == null, "give --group or --queue, not both");
+        Values.require(group == null || queue == null, "specify --group or --queue, not both");
         Values.require(
                 member.isEmpty() || partition == null,
-                "a group shares out the partitions itself; leave out --partition");
-        Values.require(count > 0, "--count is 1 at least");
-        Values.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency is 1 to " + CONCURRENCY_MAX);
+                "--partition cannot be used with a group, because the group assigns the partitions");
+        Values.require(count > 0, "--count must be at least 1");
+        Values.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
         Values.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
-        Values.require(command == null || !print.isGiven(), "--format and --key-separator do not go with --exec");
+        Values.require(command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
         return new Reading(
                 topic,
                 member,

@@ -13,21 +13,22 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "context",
         aliases = {"ctx", "contexts"},
-        description = "Keep addresses and sign-ins under names.",
-        footer = "They are in ~/.config/mq/contexts.json, which only you may read.")
+        description = "Manage contexts: saved server addresses and credentials.",
+        footer = "Contexts are stored in ~/.config/mq/contexts.json, which only you can read.")
 public record ContextCommand(Call call) {
 
     @Command(
             name = "add",
             aliases = {"create", "save"},
-            description = "Save --server, --ca and the sign-in under a name, or change them.")
+            description = "Create or update a context from --server, --ca and the credentials.")
     void add(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = {"--use", "--select"},
-                            description = "Make it the current one.")
+                            description = "Also make it the current context.")
                     boolean isToUse) {
-        Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context's name has letters, digits and _ . @ -");
+        Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context name must start with a letter or digit, and may contain only letters,"
+                    + " digits and _ . @ -");
         ContextStore store = store();
         Target target = call.target()
                 .amend(Optional.of(name).filter(store.names()::contains).map(store::get));
@@ -35,7 +36,7 @@ public record ContextCommand(Call call) {
         if (isToUse) {
             store.use(Optional.of(name));
         }
-        call.done(row(store, name), "Context '%s' is %s.".formatted(name, target.server()));
+        call.done(row(store, name), "Context '%s' points to %s.".formatted(name, target.server()));
     }
 
     @Command(
@@ -57,17 +58,17 @@ public record ContextCommand(Call call) {
     @Command(
             name = "use",
             aliases = {"select", "switch"},
-            description = "Have later commands go there.")
+            description = "Set the current context, which later commands use.")
     void use(@Parameters(paramLabel = "CONTEXT") String name) {
         ContextStore store = store();
         store.use(Optional.of(name));
         call.done(row(store, name), "The current context is '" + name + "'.");
         Stream.of("MQ_SERVER", "MQ_CONTEXT")
                 .filter(variable -> call.shell().variable(variable).isPresent())
-                .forEach(variable -> call.shell().note(variable + " is set in this shell, and comes before it."));
+                .forEach(variable -> call.shell().note(variable + " is set in this shell and overrides the current context."));
     }
 
-    @Command(name = "unset", aliases = "unselect", description = "Have no current context.")
+    @Command(name = "unset", aliases = "unselect", description = "Unset the current context.")
     void unset() {
         store().use(Optional.empty());
         call.done(Json.empty(), "There is no current context.");
@@ -76,7 +77,7 @@ public record ContextCommand(Call call) {
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Forget a context and its secret.")
+            description = "Delete a context and its saved credentials.")
     void delete(@Parameters(paramLabel = "CONTEXT") String name) {
         store().delete(name);
         call.done(Json.of("deleted", name), "Deleted context '" + name + "'.");

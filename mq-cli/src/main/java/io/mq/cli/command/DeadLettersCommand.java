@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dead-letters",
         aliases = {"dlq", "dead-letter"},
-        description = "Look at what queue groups gave up on; mend, redrive or discard it.")
+        description = "Inspect, edit, redrive and discard the dead letters of queue groups.")
 public record DeadLettersCommand(Call call) {
 
     private static final Duration REDRIVE_CHECK = Duration.ofMillis(250);
@@ -35,16 +35,16 @@ public record DeadLettersCommand(Call call) {
 
     static final class Match {
 
-        @Option(names = "--state", paramLabel = "dead|parked|delayed|blocked|leased", description = "Default: dead.")
+        @Option(names = "--state", paramLabel = "dead|parked|delayed|blocked|leased", description = "Select messages in this state. Default: dead.")
         private String state;
 
-        @Option(names = "--cause", paramLabel = CAUSES, description = "Only those that have failed so.")
+        @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
         private String cause;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Only those with exactly this reason.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Select messages with exactly this reason.")
         private String reason;
 
-        @Option(names = "--search", paramLabel = "TEXT", description = "Only those that have this text in them.")
+        @Option(names = "--search", paramLabel = "TEXT", description = "Select messages that contain this text.")
         private String search;
 
         Route messagesOf(Route queue) {
@@ -62,16 +62,16 @@ public record DeadLettersCommand(Call call) {
                 names = {"--message", "-m"},
                 split = ",",
                 paramLabel = "PARTITION:OFFSET",
-                description = "This one; may be given again.")
+                description = "Select this message. Repeatable.")
         private List<Place> places;
 
-        @Option(names = "--cause", paramLabel = CAUSES, description = "Those that have failed so.")
+        @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
         private String cause;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Those with exactly this reason.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Select messages with exactly this reason.")
         private String reason;
 
-        @Option(names = "--all", description = "All of them.")
+        @Option(names = "--all", description = "Select all messages.")
         private boolean isAll;
 
         long ways() {
@@ -81,7 +81,7 @@ public record DeadLettersCommand(Call call) {
         }
 
         Json toJson() {
-            Values.require(ways() <= 1, "give only one of --message, --cause or --reason, and --all");
+            Values.require(ways() <= 1, "specify only one of --message, --cause/--reason and --all");
             return Json.of(
                             "messages",
                             places == null
@@ -92,7 +92,7 @@ public record DeadLettersCommand(Call call) {
         }
     }
 
-    @Command(name = "list", aliases = "ls", description = "List a group's dead letters, or the groups that have some.")
+    @Command(name = "list", aliases = "ls", description = "List a group's dead letters, or the groups that have dead letters.")
     void list(
             @Parameters(paramLabel = "GROUP", arity = "0..1") String group,
             @Parameters(paramLabel = "TOPIC", arity = "0..1") String givenTopic,
@@ -101,13 +101,13 @@ public record DeadLettersCommand(Call call) {
                             names = {"--count", "-n"},
                             paramLabel = "N",
                             defaultValue = "100",
-                            description = "At most so many. Default: 100.")
+                            description = "Maximum number of messages to show. Default: 100.")
                     Long count) {
         if (group == null) {
             Values.require(
                     Stream.of(match.state, match.cause, match.reason, match.search)
                             .allMatch(Objects::isNull),
-                    "name the group to look into");
+                    "specify a group to filter its messages");
             call.list(
                     "queues",
                     call.rest().list(Route.of("dead-letters"), "queues"),
@@ -126,7 +126,7 @@ public record DeadLettersCommand(Call call) {
         call.list(
                 "messages",
                 rows,
-                "No such messages.",
+                "No matching messages.",
                 "partition",
                 "offset",
                 "attempts",
@@ -149,7 +149,7 @@ public record DeadLettersCommand(Call call) {
                 .with("reason", why.find("reason").orElse(null));
     }
 
-    @Command(name = "reasons", description = "Count a group's dead letters by why they died.")
+    @Command(name = "reasons", description = "Count a group's dead letters by cause and reason.")
     void reasons(@Mixin QueueOptions queue) {
         Json counted = call.rest().get(queue.route(call).below("reasons"));
         call.show(
@@ -158,7 +158,7 @@ public record DeadLettersCommand(Call call) {
                         .fields(counted, "total"));
     }
 
-    @Command(name = "export", description = "Print them as lines of JSON, which 'mq publish --json' reads.")
+    @Command(name = "export", description = "Print dead letters as JSON lines, which 'mq publish --json' accepts.")
     void export(@Mixin QueueOptions queue, @Mixin Match match) {
         call.rest()
                 .forEach(
@@ -168,52 +168,52 @@ public record DeadLettersCommand(Call call) {
                         letter -> call.shell().out().json(explained(queue.topic(), letter, true)));
     }
 
-    @Command(name = "edit", description = "Give one another payload or headers, for this group.")
+    @Command(name = "edit", description = "Change a message's payload or headers, for this group only.")
     void edit(
             @Mixin QueueOptions queue,
             @Option(
                             names = {"--message", "-m"},
                             required = true,
                             paramLabel = "PARTITION:OFFSET",
-                            description = "Which one.")
+                            description = "The message to edit.")
                     Place place,
             @Option(names = "--payload", paramLabel = "TEXT", description = "The new payload.") String payload,
             @Option(
                             names = {"--header", "-H"},
                             paramLabel = "NAME=VALUE",
-                            description = "Adds or replaces a header.")
+                            description = "Add or replace a header. Repeatable.")
                     List<Header> headers,
-            @Option(names = "--remove-header", paramLabel = "NAME", description = "Takes a header away.")
+            @Option(names = "--remove-header", paramLabel = "NAME", description = "Remove a header. Repeatable.")
                     List<String> removedHeaders) {
         Values.require(
                 payload != null || headers != null || removedHeaders != null,
-                "say what is to change: --payload, --header or --remove-header");
+                "specify what to change: --payload, --header or --remove-header");
         Json change = Json.of("headers", Header.byName(headers))
                 .with("removeHeaders", removedHeaders)
                 .with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
         Json edited = call.rest()
                 .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
-        call.done(explained(queue.topic(), edited, true), "Changed message " + place + "; a redrive delivers it.");
+        call.done(explained(queue.topic(), edited, true), "Changed message " + place + "; use 'mq dead-letters redrive' to deliver it.");
     }
 
     @Command(
             name = "redrive",
             aliases = {"retry", "requeue", "replay"},
-            description = "Hand dead and parked messages to the group again, by default all.")
+            description = "Redeliver dead and parked messages to the group. Selects all of them by default.")
     void redrive(
             @Mixin QueueOptions queue,
             @Mixin Choice choice,
             @Option(
                             names = "--per-second",
                             paramLabel = "N",
-                            description = "Of all partitions together. Default: 1000.")
+                            description = "Maximum messages per second across all partitions. Default: 1000.")
                     Integer perSecond,
             @Option(
                             names = "--action",
                             paramLabel = "show|stop|resume|cancel",
-                            description = "Steer a redrive that has begun.")
+                            description = "Show or control an existing redrive.")
                     String action,
-            @Option(names = "--no-wait", description = "Return at once; the node does the work.") boolean isDetached) {
+            @Option(names = "--no-wait", description = "Return immediately while the redrive continues on the node.") boolean isDetached) {
         Json order = choice.toJson().with("perSecond", perSecond).with("action", action);
         Route route = queue.route(call).below("redrive");
         Json begun = call.rest().send("POST", route, order);
@@ -223,7 +223,7 @@ public record DeadLettersCommand(Call call) {
 
     private Json awaitEnd(Route route, Json begun) {
         Stop stop = call.shell().stop();
-        stop.wouldLeave("the redrive goes on; --action cancel ends it");
+        stop.wouldLeave("the redrive continues on the node; use --action cancel to cancel it");
         Json job = begun;
         try (Progress progress = new Progress(call.shell(), "redriven")) {
             while (job.text("state").equals("running") && !stop.comesWithin(REDRIVE_CHECK)) {
@@ -240,7 +240,7 @@ public record DeadLettersCommand(Call call) {
     @Command(
             name = "discard",
             aliases = {"purge", "delete", "rm"},
-            description = "Have the group give them up for good.")
+            description = "Permanently drop dead or parked messages from the group.")
     void discard(
             @Mixin QueueOptions queue,
             @Mixin Choice choice,
@@ -248,9 +248,9 @@ public record DeadLettersCommand(Call call) {
                             names = "--state",
                             paramLabel = "dead|parked",
                             defaultValue = "dead",
-                            description = "Default: dead.")
+                            description = "Select messages in this state. Default: dead.")
                     String state) {
-        Values.require(choice.ways() == 1, "say which: one of --message, --cause or --reason, and --all");
+        Values.require(choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
         Route route = queue.route(call);
         Json order = choice.toJson().with("state", state);
         long count = call.rest()
@@ -277,9 +277,9 @@ public record DeadLettersCommand(Call call) {
             if (!state.equals(wanted)) {
                 boolean isGivenUp = state.equals("dead") || state.equals("parked");
                 return "message %s is %s, not %s%s"
-                        .formatted(place, state, wanted, isGivenUp ? ", and takes --state " + state : "");
+                        .formatted(place, state, wanted, isGivenUp ? ", and requires --state " + state : "");
             }
         }
-        return "not all of them were " + wanted;
+        return "some of the messages were not " + wanted;
     }
 }

@@ -16,60 +16,62 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "group",
         aliases = {"groups", "consumer", "consumers"},
-        description = "See how far consumer groups are; set them up, move and delete them.")
+        description = "Manage consumer groups and their offsets, and show their lag.")
 public record GroupCommand(Call call) {
 
     static final class Settings {
 
         @Option(
                 names = "--queue",
-                description = "Lease and settle single messages. There is no way back to a log group.")
+                description = "Make it a queue group, which leases and acknowledges messages individually. It"
+                    + " cannot be converted back to a log group.")
         private boolean isQueue;
 
         @Option(
                 names = "--topic",
                 split = ",",
                 paramLabel = "TOPIC",
-                description = "Read it from its oldest message on; may be given again.")
+                description = "Start the group at the oldest message of this topic. Repeatable.")
         private List<String> topics;
 
         @Option(
                 names = "--filter",
                 paramLabel = "SELECTOR",
-                description = "Only messages whose headers match; '' for all.")
+                description = "Deliver only messages that match this selector. Use '' for no filter.")
         private String filter;
 
-        @Option(names = "--lease", paramLabel = "SPAN", description = "How long a silent worker keeps a message.")
+        @Option(names = "--lease", paramLabel = "DURATION", description = "How long a worker holds a message unless it renews the lease.")
         private String lease;
 
         @Option(
                 names = {"--max-attempts", "--max-deliver"},
                 paramLabel = "N",
-                description = "How often a message is tried.")
+                description = "Maximum delivery attempts per message.")
         private Integer attemptsMax;
 
         @Option(
                 names = "--backoff",
-                paramLabel = "SPAN",
-                description = "The wait after a first failure, doubled after each.")
+                paramLabel = "DURATION",
+                description = "Retry delay after the first failure. It doubles after each further failure.")
         private String backoff;
 
-        @Option(names = "--backoff-max", paramLabel = "SPAN", description = "The longest such wait.")
+        @Option(names = "--backoff-max", paramLabel = "DURATION", description = "Maximum retry delay.")
         private String backoffMax;
 
         @Option(
                 names = "--after-last-attempt",
                 paramLabel = "dead_letter|park_key",
-                description = "What becomes of a message that has failed for good.")
+                description = "What to do with a message after its last attempt fails.")
         private String afterLastAttempt;
 
         @Option(
                 names = "--brake-percent",
                 paramLabel = "N",
-                description = "Pause where more of the last 100 keys died.")
+                description = "Circuit breaker threshold: pause a partition when more than N of its last 100 keys"
+                    + " have failed permanently.")
         private Integer brakePercent;
 
-        @Option(names = "--prefetch", paramLabel = "N", description = "Unsettled messages that a Subscribe holds.")
+        @Option(names = "--prefetch", paramLabel = "N", description = "Maximum unsettled messages per gRPC Subscribe stream.")
         private Integer prefetch;
 
         /** Returns whether any queue-only setting is given. The node creates a queue group in that case. */
@@ -98,7 +100,7 @@ public record GroupCommand(Call call) {
                 required = true,
                 split = ",",
                 paramLabel = "PARTITION:OFFSET",
-                description = "This one; may be given again.")
+                description = "Select this message. Repeatable.")
         private List<Place> places;
 
         long count() {
@@ -117,16 +119,16 @@ public record GroupCommand(Call call) {
             description = "List groups with their lag and its trend.")
     void list(
             @Mixin ListOptions options,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = "Only those that read it.") String topic,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = "Show only groups that read this topic.") String topic,
             @Option(
                             names = "--state",
                             paramLabel = "active|waiting|stuck|idle",
-                            description = "Only those in this state.")
+                            description = "Show only groups in this state.")
                     String state,
-            @Option(names = "--kind", paramLabel = "log|queue", description = "Only those of this kind.") String kind,
-            @Option(names = "--min-lag", paramLabel = "N", description = "Only those so many messages behind, or more.")
+            @Option(names = "--kind", paramLabel = "log|queue", description = "Show only groups of this kind.") String kind,
+            @Option(names = "--min-lag", paramLabel = "N", description = "Show only groups with a lag of at least N messages.")
                     Long lagMin) {
-        Values.require(kind == null || kind.matches("(?i)log|queue"), "--kind is log or queue");
+        Values.require(kind == null || kind.matches("(?i)log|queue"), "--kind must be log or queue");
         Route route = options.route("groups")
                 .with("topic", topic)
                 .with("state", state)
@@ -136,7 +138,7 @@ public record GroupCommand(Call call) {
                 call,
                 "groups",
                 call.rest().list(route, "summaries"),
-                "'mq consume TOPIC --group NAME' begins a group; --topic lists those that read a topic.",
+                "'mq consume TOPIC --group NAME' creates a group; --topic lists the groups that read a topic.",
                 "name",
                 "ackMode",
                 "state",
@@ -185,7 +187,7 @@ public record GroupCommand(Call call) {
     @Command(
             name = "create",
             aliases = {"add", "declare"},
-            description = "Set a group up before its first member comes.")
+            description = "Create a group before its first consumer joins.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         Route group = Route.of("groups", name);
         // Check the group type first, because the PUT would irreversibly convert an existing log group to a queue
@@ -198,12 +200,12 @@ public record GroupCommand(Call call) {
         boolean isQueue = known.text("ackMode").equals("QUEUE");
         if (isQueueWanted && !isQueue) {
             throw ExitException.failed(
-                    "'%1$s' is a log group; take another name, or convert it for good with 'mq group alter %1$s --queue'"
+                    "'%1$s' is a log group; choose another name, or convert it permanently with 'mq group alter %1$s --queue'"
                             .formatted(name));
         }
         if (isQueue && !isQueueWanted) {
             throw ExitException.failed(
-                    "'%1$s' is a queue group; take another name, or change its settings with 'mq group alter %1$s'"
+                    "'%1$s' is a queue group; choose another name, or change its settings with 'mq group alter %1$s'"
                             .formatted(name));
         }
     }
@@ -211,9 +213,9 @@ public record GroupCommand(Call call) {
     @Command(
             name = "alter",
             aliases = {"edit", "update"},
-            description = "Change settings; what is left out stays.")
+            description = "Change settings. Omitted settings keep their values.")
     void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
-        Values.require(!settings.toJson().names().isEmpty(), "say what is to change, such as --max-attempts 3");
+        Values.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
         // Check that the group exists, because the PATCH would create a new group for a mistyped name.
         call.rest().get(group);
@@ -223,7 +225,7 @@ public record GroupCommand(Call call) {
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Forget a group and how far it has come.")
+            description = "Delete a group and its committed offsets.")
     void delete(@Parameters(paramLabel = "GROUP") String name) {
         call.confirm("Delete group '" + name + "'");
         call.rest().send("DELETE", Route.of("groups", name), null);
@@ -233,18 +235,18 @@ public record GroupCommand(Call call) {
     @Command(
             name = "seek",
             aliases = {"reset", "reset-offsets"},
-            description = "Move a group, to read messages again or to pass over them.")
+            description = "Reset a group's offsets, to replay or skip messages.")
     void seek(
             @Parameters(paramLabel = "GROUP") String name,
-            @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Default: all that it reads.") String topic,
-            @Option(names = "--to", required = true, paramLabel = "POSITION", description = Position.FORMS + ".")
+            @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic to seek in. Default: all topics that the group reads.") String topic,
+            @Option(names = "--to", required = true, paramLabel = "POSITION", description = "The new position: " + Position.FORMS + ".")
                     Position to,
             @Option(
                             names = {"--partition", "-p"},
                             paramLabel = "N",
-                            description = "Default: all.")
+                            description = "Use only this partition. Default: all partitions.")
                     Integer partition,
-            @Option(names = "--dry-run", description = "Only show what would be done.") boolean isDryRun) {
+            @Option(names = "--dry-run", description = "Show the new offsets without applying them.") boolean isDryRun) {
         // Check that the group exists, because the seek would create a new group for a mistyped name.
         call.rest().get(Route.of("groups", name));
         Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
@@ -254,13 +256,13 @@ public record GroupCommand(Call call) {
             seek.with("topic", call.topicOf(name, topic));
         }
         if (!isDryRun) {
-            call.confirmTarget("Move group '" + name + "'");
+            call.confirmTarget("Reset the offsets of group '" + name + "'");
         }
         Json moved = call.rest().send("POST", Route.of("groups", name, "seek"), seek);
         call.list(
                 "partitions",
                 moved.objects("partitions"),
-                "The group reads no topic yet; name one behind it.",
+                "The group reads no topics yet; specify a topic after the group name.",
                 "topic",
                 "partition",
                 "offsetBefore",
@@ -271,13 +273,13 @@ public record GroupCommand(Call call) {
     @Command(
             name = "free",
             aliases = "deliver-now",
-            description = "Have a queue group deliver delayed or parked messages now.")
+            description = "Make a queue group's delayed or parked messages ready for delivery now.")
     void free(@Mixin QueueOptions queue, @Mixin Named named) {
         Json result = call.rest().send("POST", queue.route(call).below("free"), named.toJson());
         tell(result, "Freed", named, "neither delayed nor parked");
     }
 
-    @Command(name = "skip", description = "Have a queue group give up messages that no worker holds.")
+    @Command(name = "skip", description = "Drop messages from a queue group, unless they are leased to a worker.")
     void skip(@Mixin QueueOptions queue, @Mixin Named named) {
         Route route = queue.route(call).below("skip");
         call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
@@ -291,12 +293,12 @@ public record GroupCommand(Call call) {
         long changed = result.number("changed");
         call.done(result, deed + " " + Units.count(changed, "message") + ".");
         if (changed < named.count()) {
-            throw ExitException.failed("%s left alone, being %s; 'mq group why' tells the state of one"
+            throw ExitException.failed("%s left unchanged (%s); 'mq group why' shows the state of a message"
                     .formatted(Units.count(named.count() - changed, "message"), others));
         }
     }
 
-    @Command(name = "why", aliases = "explain", description = "Tell why a message is or is not delivered to a group.")
+    @Command(name = "why", aliases = "explain", description = "Explain why a message is or is not delivered to a group.")
     void why(
             @Parameters(paramLabel = "GROUP") String name,
             @Parameters(paramLabel = "TOPIC") String topic,

@@ -11,18 +11,18 @@ import picocli.CommandLine.Parameters;
 /** The filter and sort options of the commands that list topics or groups. */
 final class ListOptions {
 
-    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only those whose names begin so.")
+    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Show only names that start with this prefix.")
     private String prefix;
 
-    @Option(names = "--search", paramLabel = "TEXT", description = "Only those with this in their names, in any case.")
+    @Option(names = "--search", paramLabel = "TEXT", description = "Show only names that contain this text, ignoring case.")
     private String search;
 
-    @Option(names = "--sort", paramLabel = "COLUMN", description = "By a number, such as lag, largest first.")
+    @Option(names = "--sort", paramLabel = "COLUMN", description = "Sort by a numeric column, such as lag, in descending order.")
     private String sort;
 
     @Option(
             names = {"--names", "-q"},
-            description = "Only the names, one to a line.")
+            description = "Print only the names, one per line.")
     private boolean isNamesOnly;
 
     Route route(String collection) {
@@ -52,7 +52,7 @@ final class ListOptions {
 
     private String none(String name) {
         if (search != null) {
-            return "No such " + name;
+            return "No matching " + name;
         }
         return prefix == null ? "No " + name : "No name begins with '" + prefix + "'";
     }

@@ -19,35 +19,35 @@ final class MatchOptions {
             index = "1",
             paramLabel = "TEXT",
             arity = "0..1",
-            description = "Only those with this in payload, key or headers, in any case.")
+            description = "Show only messages whose payload, key or headers contain this text, ignoring case.")
     private String text;
 
     @Option(
             names = {"--key", "-k"},
             paramLabel = "KEY",
-            description = "Only those with this key.")
+            description = "Show only messages with this key.")
     private String key;
 
     @Option(
             names = {"--header", "-H"},
             paramLabel = "NAME=VALUE",
-            description = "Only those with this header; NAME= for any value.")
+            description = "Show only messages with this header. NAME= matches any value.")
     private List<Header> headers;
 
     @Option(
             names = "--filter",
             paramLabel = "SELECTOR",
-            description = "Only those whose headers match: \"total > 100\".")
+            description = "Show only messages that match this selector, such as \"total > 100\".")
     private String filter;
 
     @Option(
             names = {"--partition", "-p"},
             paramLabel = "N",
-            description = "Default: all.")
+            description = "Use only this partition. Default: all partitions.")
     private Integer partition;
 
     Route route(String resource) {
-        Values.require(text == null || !topic.matches("-\\d+"), "write -n " + topic.replace("-", "") + " for so many");
+        Values.require(text == null || !topic.matches("-\\d+"), "use -n " + topic.replace("-", "") + " to set the number of messages");
         Route route = Route.of("topics", topic, resource)
                 .with("text", text)
                 .with("key", key)

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "message",
         aliases = {"messages", "msg"},
-        description = "Search for messages and look at them, without consuming.",
+        description = "Search and inspect messages without consuming them.",
         subcommands = {PublishCommand.class, ConsumeCommand.class, TailCommand.class})
 public record MessageCommand(Call call) {
 
@@ -42,20 +42,20 @@ public record MessageCommand(Call call) {
             @Option(
                             names = "--since",
                             paramLabel = "TIME",
-                            description = "A time with its zone, or an age such as 90m.")
+                            description = "Start of the time range: a timestamp with a time zone, or an age such as 90m.")
                     Instant since,
-            @Option(names = "--until", paramLabel = "TIME", description = "Likewise.") Instant until,
-            @Option(names = "--from-offset", paramLabel = "N", description = "The lowest offset in each partition.")
+            @Option(names = "--until", paramLabel = "TIME", description = "End of the time range, in the same format as --since.") Instant until,
+            @Option(names = "--from-offset", paramLabel = "N", description = "The lowest offset to search in each partition.")
                     Long fromOffset,
-            @Option(names = "--to-offset", paramLabel = "N", description = "The highest.") Long toOffset,
-            @Option(names = "--oldest", description = "Oldest first.") boolean isOldestFirst,
+            @Option(names = "--to-offset", paramLabel = "N", description = "The highest offset to search in each partition.") Long toOffset,
+            @Option(names = "--oldest", description = "Show the oldest messages first.") boolean isOldestFirst,
             @Option(
                             names = {"--count", "-n"},
                             paramLabel = "N",
                             defaultValue = "20",
-                            description = "At most so many. Default: 20.")
+                            description = "Maximum number of messages to show. Default: 20.")
                     Long count) {
-        Values.require(count > 0, "--count is 1 at least");
+        Values.require(count > 0, "--count must be at least 1");
         Shell shell = call.shell();
         Route query = match.route("messages")
                 .with("since", since)
@@ -88,16 +88,17 @@ public record MessageCommand(Call call) {
     @Command(
             name = "get",
             aliases = "show",
-            description = "Print one message: all of it on a terminal, its bare payload elsewhere.")
+            description = "Print one message. A terminal also shows its metadata; a file or pipe receives only"
+                    + " the raw payload.")
     void get(
             @Parameters(paramLabel = "TOPIC") String topic,
             @Parameters(paramLabel = "[PARTITION:]OFFSET") Place given,
             @Option(
                             names = {"--partition", "-p"},
                             paramLabel = "N",
-                            description = "Default: 0.")
+                            description = "The message's partition. Default: 0.")
                     Integer partition) {
-        Values.require(partition == null || given.partition() == 0, "name the partition once");
+        Values.require(partition == null || given.partition() == 0, "specify the partition only once");
         Received message = fetch(topic, partition == null ? given : new Place(partition, given.offset()));
         Output out = call.shell().out();
         if (call.isJson()) {
@@ -127,10 +128,10 @@ public record MessageCommand(Call call) {
                                 place,
                                 place.offset() < page.number("endOffset")
                                         ? "has expired"
-                                        : "is the next one to be published")));
+                                        : "has not been published yet")));
     }
 
-    @Command(name = "cancel", description = "Take back a message that is not due yet.")
+    @Command(name = "cancel", description = "Cancel a scheduled message that is not due yet.")
     void cancel(@Parameters(paramLabel = "TOPIC") String topic, @Parameters(paramLabel = "SCHEDULE_ID") String id) {
         Route message = Route.of("topics", topic, "scheduled", id);
         call.confirm("Cancel message %s of topic '%s'".formatted(id, topic));

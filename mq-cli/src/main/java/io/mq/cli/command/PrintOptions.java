@@ -11,14 +11,15 @@ final class PrintOptions {
             names = "--format",
             paramLabel = "TEXT",
             description =
-                    "Text with %%s (payload), %%S (its size), %%k (key), %%h (headers), %%t (topic), %%p (partition),"
-                            + " %%o (offset), %%T (time in ms), \\n, \\t and \\0. Default: %%s\\n.")
+                    "Output format, with %%s (payload), %%S (payload size), %%k (key), %%h (headers), %%t"
+                    + " (topic), %%p (partition), %%o (offset), %%T (timestamp in ms), \\n, \\t and \\0."
+                    + " Default: %%s\\n.")
     private String format;
 
     @Option(
             names = {"--key-separator", "-K"},
             paramLabel = "TEXT",
-            description = "Print the key and this before each payload.")
+            description = "Print the key and this separator before each payload.")
     private String keySeparator;
 
     void setFormat(String text) {
@@ -32,7 +33,7 @@ final class PrintOptions {
     Sink sink(Call call) {
         Values.require(
                 call.isJson() ? !isGiven() : format == null || keySeparator == null,
-                "give only one of --json, --format and --key-separator");
+                "specify only one of --json, --format and --key-separator");
         if (call.isJson()) {
             return PrintSink.json(call.shell());
         }

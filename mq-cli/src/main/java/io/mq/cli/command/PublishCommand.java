@@ -33,8 +33,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "publish",
         aliases = {"pub", "produce", "send"},
-        description = "Publish a text, a file, or each line of the input.",
-        footer = "With --json, each line is an object with payload, key and headers, as 'mq consume --json' prints it.")
+        description = "Publish messages from an argument, a file or standard input.",
+        footer = "With --json, each input line is a JSON object with payload, key and headers, as"
+                    + " printed by 'mq consume --json'.")
 public final class PublishCommand implements Runnable {
 
     private final Call call;
@@ -46,52 +47,52 @@ public final class PublishCommand implements Runnable {
             index = "1",
             paramLabel = "TEXT",
             arity = "0..1",
-            description = "The payload. Default: lines of the input.")
+            description = "The payload. If omitted, each input line is published as a message.")
     private String text;
 
     @Option(
             names = {"--file", "-f", "-l"},
             paramLabel = "FILE",
-            description = "Read this instead of the input.")
+            description = "Read this file instead of standard input.")
     private Path file;
 
-    @Option(names = "--whole", description = "All of the input is one message, byte for byte.")
+    @Option(names = "--whole", description = "Publish the whole input as one message, byte for byte.")
     private boolean isWhole;
 
     @Option(
             names = {"--key", "-k"},
             paramLabel = "KEY",
-            description = "Messages with equal keys stay in order.")
+            description = "The message key. Messages with the same key stay in order.")
     private String key;
 
     @Option(
             names = {"--key-separator", "-K"},
             paramLabel = "TEXT",
-            description = "Each line has its key before this.")
+            description = "Split each line into key and payload at this separator.")
     private String keySeparator;
 
     @Option(
             names = {"--header", "-H"},
             paramLabel = "NAME=VALUE",
-            description = "May be given again.")
+            description = "Add a header. Repeatable.")
     private List<Header> headers;
 
     @Option(
             names = {"--partition", "-p"},
             paramLabel = "N",
-            description = "Default: by key, or each in turn.")
+            description = "The target partition. Default: chosen by key, or round-robin without a key.")
     private Integer partition;
 
-    @Option(names = "--encoding", paramLabel = "utf8|base64", description = "How key and payload are written.")
+    @Option(names = "--encoding", paramLabel = "utf8|base64", description = "The encoding of the key and payload in the input. Default: utf8.")
     private Encoding encoding = Encoding.UTF8;
 
-    @Option(names = "--delay", paramLabel = "SPAN", description = "It joins the topic so much later, such as 5m.")
+    @Option(names = "--delay", paramLabel = "DURATION", description = "Append the message to the topic after this delay, such as 5m.")
     private String delay;
 
-    @Option(names = "--deliver-at", paramLabel = "TIME", description = "It joins the topic then: 2026-01-31T12:00:00Z.")
+    @Option(names = "--deliver-at", paramLabel = "TIME", description = "Append the message to the topic at this time, such as 2026-01-31T12:00:00Z.")
     private String deliverAt;
 
-    @Option(names = "--ttl", paramLabel = "SPAN", description = "It is delivered only for so long.")
+    @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live: how long the message remains deliverable.")
     private Duration ttl;
 
     public PublishCommand(Call call) {
@@ -100,17 +101,17 @@ public final class PublishCommand implements Runnable {
 
     @Override
     public void run() {
-        Values.require(text == null || file == null, "give a TEXT or --file, not both");
+        Values.require(text == null || file == null, "specify TEXT or --file, not both");
         Values.require(
                 keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
-                "--key-separator takes a text, and goes neither with --key nor with lines of --json");
+                "--key-separator must not be empty, and cannot be used with --key or with --json input");
         try {
             if (text == null) {
                 publishInput(format());
             } else {
                 publishOne(format().parse(text.getBytes(UTF_8)));
                 if (new File(text).isFile()) {
-                    call.shell().hint("That was the file's name; --file publishes what is in it.");
+                    call.shell().hint("The file name was published as the payload; use --file to publish the file's contents.");
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -127,7 +128,7 @@ public final class PublishCommand implements Runnable {
     private DraftFormat format() {
         Map<String, String> named = Header.byName(headers);
         if (ttl != null) {
-            Values.require(!ttl.isZero(), "--ttl is 1ms at least");
+            Values.require(!ttl.isZero(), "--ttl must be at least 1ms");
             named.put("mq.ttl", Long.toString(ttl.toMillis()));
         }
         Content given = new Content(Optional.ofNullable(key).map(encoding::decode), new byte[0], named);
@@ -145,7 +146,7 @@ public final class PublishCommand implements Runnable {
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();
         if (isTyped) {
-            shell.note(isWhole ? "Type the message; Ctrl-D ends it." : "Each line is a message; Ctrl-D ends.");
+            shell.note(isWhole ? "Type the message; press Ctrl-D to finish." : "Each line is a message; press Ctrl-D to finish.");
         }
         try (ReadableByteChannel in = isInput ? shell.in() : FileChannel.open(file)) {
             shell.stop().closes(in);

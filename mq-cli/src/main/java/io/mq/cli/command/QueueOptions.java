@@ -13,7 +13,7 @@ final class QueueOptions {
             index = "1",
             paramLabel = "TOPIC",
             arity = "0..1",
-            description = "Needed where the group reads several.")
+            description = "Required if the group reads several topics.")
     private String topic;
 
     Route route(Call call) {

@@ -9,8 +9,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         aliases = {"overview", "health", "ping"},
-        description = "Say whether all is well, and what needs somebody.",
-        footer = "The exit status is 1 where the state is critical.")
+        description = "Show overall health and any problems that need attention.",
+        footer = "The exit status is 1 if the health state is critical.")
 public record StatusCommand(Call call) implements Runnable {
 
     @Override

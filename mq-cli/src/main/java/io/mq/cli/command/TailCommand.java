@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "tail", description = "Print a topic's last messages, and new ones as they come.")
+@Command(name = "tail", description = "Print a topic's latest messages, then follow new ones.")
 public final class TailCommand implements Runnable {
 
     private final Call call;
@@ -20,12 +20,12 @@ public final class TailCommand implements Runnable {
     @Option(
             names = {"--last", "-n"},
             paramLabel = "N",
-            description = "Begin with so many, up to 1000. Default: 10.")
+            description = "Start with the last N messages, up to 1000. Default: 10.")
     private Integer last = 10;
 
     @Option(
             names = {"--exit", "-e"},
-            description = "Do not wait for new ones.")
+            description = "Exit instead of waiting for new messages.")
     private boolean exitsAtEnd;
 
     @Option(
@@ -42,7 +42,7 @@ public final class TailCommand implements Runnable {
 
     @Override
     public void run() {
-        Values.require(!(follows && exitsAtEnd), "give --follow or --exit, not both");
+        Values.require(!(follows && exitsAtEnd), "specify --follow or --exit, not both");
         Sink sink = print.sink(call);
         Route tail = match.route("tail").with("max", Search.PAGE_MESSAGES_MAX);
         Route next = tail.with("last", last == 0 ? null : last);
@@ -53,7 +53,7 @@ public final class TailCommand implements Runnable {
             sink.flush();
             if (page.has("unsearched")) {
                 call.shell()
-                        .note("The look back was cut short before %s; 'mq message search' goes through all."
+                        .note("The scan limit was reached with %s not searched; 'mq message search' scans the whole topic."
                                 .formatted(Units.count(page.number("unsearched"), "older message")));
             }
             next = tail.with("cursor", page.text("cursor")).with("wait", "25s");

@@ -20,34 +20,34 @@ public record TopicCommand(Call call) {
         @Option(
                 names = {"--partitions", "-p"},
                 paramLabel = "N",
-                description = "1 at first. There is no way to fewer.")
+                description = "Number of partitions, which can only be increased. Default for a new topic: 1.")
         private Integer partitions;
 
         @Option(
                 names = {"--retention", "--max-age"},
-                paramLabel = "SPAN",
+                paramLabel = "DURATION",
                 description = "How long messages are kept, such as 7d, or forever.")
         private String retention;
 
         @Option(
                 names = "--retention-bytes",
                 paramLabel = "SIZE",
-                description = "How much each partition keeps, such as 10GiB; 0 for no limit.")
+                description = "How much data each partition retains, such as 10GiB, or 0 for no limit.")
         private Size retentionBytes;
 
         @Option(
                 names = {"--message-bytes-max", "--max-msg-size"},
                 paramLabel = "SIZE",
-                description = "The largest message.")
+                description = "Maximum message size.")
         private Size messageBytesMax;
 
-        @Option(names = "--ttl", paramLabel = "SPAN", description = "How long a message is delivered, or forever.")
+        @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live: how long a message remains deliverable, such as 1h, or forever.")
         private String ttl;
 
-        @Option(names = "--keep-unsettled", description = "Retention waits for queue groups; =false undoes it.")
+        @Option(names = "--keep-unsettled", description = "Retain messages until queue groups have settled them. Append =false to disable.")
         private Boolean keepsUnsettled;
 
-        @Option(names = "--validate-compressed", description = "Look into compressed batches; =false undoes it.")
+        @Option(names = "--validate-compressed", description = "Decompress and validate compressed batches before storing them. Append =false to disable.")
         private Boolean validatesCompressed;
 
         Json toJson() {
@@ -71,7 +71,7 @@ public record TopicCommand(Call call) {
                 call,
                 "topics",
                 call.rest().list(options.route("topics"), "topics"),
-                "'mq topic create NAME' makes one.",
+                "'mq topic create NAME' creates a topic.",
                 "name",
                 "partitions",
                 "messages",
@@ -106,20 +106,20 @@ public record TopicCommand(Call call) {
     @Command(
             name = "create",
             aliases = {"add", "declare"},
-            description = "Create a topic, unless the same one is there.")
+            description = "Create a topic, unless it already exists with the same settings.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         boolean isNew = call.rest().create(Route.of("topics"), settings.toJson().with("name", name));
         call.done(
                 call.rest().get(Route.of("topics", name)),
-                isNew ? "Created topic '" + name + "'." : "Topic '" + name + "' is there already.");
+                isNew ? "Created topic '" + name + "'." : "Topic '" + name + "' already exists.");
     }
 
     @Command(
             name = "alter",
             aliases = {"edit", "update"},
-            description = "Change settings; what is left out stays.")
+            description = "Change settings. Omitted settings keep their values.")
     void alter(@Parameters(paramLabel = "TOPIC") String name, @Mixin Settings settings) {
-        Values.require(!settings.toJson().names().isEmpty(), "say what is to change, such as --retention 7d");
+        Values.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --retention 7d");
         call.confirmTarget("Change topic '" + name + "'");
         call.done(
                 call.rest().send("PATCH", Route.of("topics", name), settings.toJson()),
@@ -129,7 +129,7 @@ public record TopicCommand(Call call) {
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Delete a topic with its messages.")
+            description = "Delete a topic and all its messages.")
     void delete(@Parameters(paramLabel = "TOPIC") String name) {
         Route topic = Route.of("topics", name);
         call.confirm("Delete topic '%s' with %s"
@@ -140,8 +140,9 @@ public record TopicCommand(Call call) {
 
     @Command(
             name = "shred",
-            description = "Delete an encrypted topic for good, go on to a spare master key, and tell which keys to"
-                    + " destroy so that copies of the data directory cannot be read either.")
+            description = "Permanently delete an encrypted topic and switch to a spare master key. Lists the"
+                    + " keys that you must destroy to make the topic unreadable in copies of the data"
+                    + " directory.")
     void shred(@Parameters(paramLabel = "TOPIC") String name) {
         call.confirm("Shred topic '" + name + "'");
         call.relay("POST", Route.of("topics", name, "shred"), null);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "user",
         aliases = "users",
         description = "List, add, change and delete users.",
-        footer = "'mq access' has rules, tokens and quotas.")
+        footer = "Use 'mq access' to manage rules, tokens and quotas.")
 public record UserCommand(Call call) {
 
     private static final Route USERS = Route.of("access", "users");
@@ -27,7 +27,7 @@ public record UserCommand(Call call) {
         @Option(
                 names = "--new-password-file",
                 paramLabel = "FILE",
-                description = "A file with the user's password. Without it, the password is asked for.")
+                description = "Read the user's new password from this file instead of prompting for it.")
         private Path file;
 
         String read(Shell shell) {
@@ -35,8 +35,8 @@ public record UserCommand(Call call) {
                 return SignIn.readSecret("--new-password-file", file);
             }
             Optional<String> first = shell.askSecret("New password");
-            Values.require(first.isPresent(), "There is no terminal to ask for a password; give --new-password-file");
-            Values.require(first.equals(shell.askSecret("The same again")), "These are two different passwords");
+            Values.require(first.isPresent(), "cannot prompt for a password without a terminal; use --new-password-file");
+            Values.require(first.equals(shell.askSecret("Repeat the password")), "the passwords do not match");
             return first.orElseThrow();
         }
     }
@@ -50,10 +50,11 @@ public record UserCommand(Call call) {
                 names = "--role",
                 split = ",",
                 paramLabel = "ROLE",
-                description = "admin, operator, publisher, consumer, viewer, or one of rules of yours.")
+                description = "The user's roles: admin, operator, publisher, consumer, viewer, or a custom role"
+                    + " from your access rules.")
         private List<String> roles = new ArrayList<>();
 
-        @Option(names = "--without-password", description = "For one who comes with a certificate or a token alone.")
+        @Option(names = "--without-password", description = "Create a user who authenticates only with a certificate or token.")
         private boolean isWithoutPassword;
 
         @Mixin
@@ -77,7 +78,7 @@ public record UserCommand(Call call) {
                 Json.of("name", user.name).with("roles", user.roles).with("password", password));
     }
 
-    @Command(name = "set-roles", description = "Give a user other roles, in place of those that they have.")
+    @Command(name = "set-roles", description = "Replace a user's roles.")
     void setRoles(
             @Parameters(paramLabel = "USER") String name,
             @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles) {
@@ -87,7 +88,7 @@ public record UserCommand(Call call) {
     @Command(
             name = "set-password",
             aliases = "passwd",
-            description = "Give a user another password; open calls with the old one end.")
+            description = "Change a user's password, and end the open calls that use the old password.")
     void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin NewPassword password) {
         call.relay("PATCH", USERS.below(name), Json.of("password", password.read(call.shell())));
     }
@@ -95,7 +96,7 @@ public record UserCommand(Call call) {
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Delete a user with their tokens and the rules about them.")
+            description = "Delete a user, including their tokens and access rules.")
     void delete(@Parameters(paramLabel = "USER") String name) {
         call.confirmTarget("Delete user '" + name + "'");
         call.relay("DELETE", USERS.below(name), null);

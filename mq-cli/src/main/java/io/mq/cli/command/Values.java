@@ -69,7 +69,7 @@ public final class Values {
 
     private static long whole(String text, long max) {
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) > max) {
-            throw new IllegalArgumentException("'%s' is not a whole number from 0 on, or is too large".formatted(text));
+            throw new IllegalArgumentException("'%s' is not a non-negative integer, or is too large".formatted(text));
         }
         return Long.parseLong(text);
     }

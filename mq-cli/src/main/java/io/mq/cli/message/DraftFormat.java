@@ -37,7 +37,7 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
             "cause",
             "reason");
 
-    private static final String AS_THEY_ARE = "without --json, lines are published as they are";
+    private static final String AS_THEY_ARE = "without --json, lines are published unchanged";
 
     /** Returns whether a line can be invalid in this format. Plain UTF-8 input accepts any line. */
     boolean isStrict() {
@@ -75,7 +75,7 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
                         "expected one JSON object in UTF-8, such as {\"payload\": \"…\"}; " + AS_THEY_ARE));
         for (String name : json.names()) {
             if (!MEMBERS.contains(name)) {
-                throw new IllegalArgumentException("a message has no member '%s'; %s"
+                throw new IllegalArgumentException("unknown message field '%s'; %s"
                         .formatted(
                                 PlainText.preview(name.getBytes(UTF_8), 100),
                                 Spelling.advice(name, MEMBERS, AS_THEY_ARE)));
@@ -101,7 +101,7 @@ public record DraftFormat(Draft given, Encoding encoding, Optional<String> keySe
             return Optional.empty();
         }
         if (!json.text("partition").matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("\"partition\" is not a number from 0 on");
+            throw new IllegalArgumentException("\"partition\" must be a non-negative integer");
         }
         return Optional.of(Integer.valueOf(json.text("partition")));
     }

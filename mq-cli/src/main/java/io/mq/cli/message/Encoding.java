@@ -14,7 +14,7 @@ public enum Encoding {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "utf8", "utf-8" -> UTF8;
             case "base64" -> BASE64;
-            default -> throw new IllegalArgumentException("the encoding is neither utf8 nor base64");
+            default -> throw new IllegalArgumentException("the encoding must be utf8 or base64");
         };
     }
 

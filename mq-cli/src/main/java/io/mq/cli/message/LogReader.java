@@ -66,7 +66,7 @@ public final class LogReader {
             } catch (ExitException e) {
                 throw reading.group()
                         .map(group -> e.leaving(
-                                "group '%s' has moved on by %s".formatted(group, Units.count(taken, "message"))))
+                                "group '%s' advanced by %s".formatted(group, Units.count(taken, "message"))))
                         .orElse(e);
             }
         });

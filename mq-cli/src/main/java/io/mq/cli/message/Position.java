@@ -11,7 +11,7 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
 
     public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());
 
-    public static final String FORMS = "earliest, latest, an offset, a time with its zone, or an age such as 90m";
+    public static final String FORMS = "earliest, latest, an offset, a timestamp with a time zone, or an age such as 90m";
 
     public static Position parse(String text) {
         if (text.matches("earliest|beginning|oldest|start")) {
@@ -30,7 +30,7 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         }
         if (text.matches("-\\d+")) {
             throw new IllegalArgumentException(
-                    "'mq tail TOPIC -n %s' shows the last ones".formatted(text.substring(1)));
+                    "use 'mq tail TOPIC -n %s' to show the last messages".formatted(text.substring(1)));
         }
         try {
             return new Position(false, Optional.empty(), Optional.of(Units.parseTime(text)));

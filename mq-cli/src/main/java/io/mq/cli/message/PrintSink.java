@@ -66,7 +66,7 @@ public final class PrintSink implements Sink {
             case "%%" -> message -> bytes("%");
             default ->
                 throw ExitException.wrongCall(
-                        "--format has " + placeholder + ", which is none of %s %S %k %h %t %p %o %T %%");
+                        "unknown --format placeholder " + placeholder + "; expected one of %s %S %k %h %t %p %o %T %%");
         };
     }
 

@@ -68,10 +68,10 @@ public final class ProgramSink implements Sink {
         shell.stop().comesWithin(SIGNAL_LAG);
         shell.stop().check();
         if (NOT_RUN.contains(status)) {
-            throw ExitException.failed("the command of --exec cannot be run (exit status " + status + ")");
+            throw ExitException.failed("the --exec command cannot be run (exit status " + status + ")");
         }
         if (status == BROKEN_PIPE) {
-            throw ExitException.failed("the output of the command of --exec was closed");
+            throw ExitException.failed("the output of the --exec command was closed");
         }
         throw new FailedMessageException(message.place(), "exit status " + status, status == BAD_DATA);
     }
@@ -91,7 +91,7 @@ public final class ProgramSink implements Sink {
             new Thread(() -> feed(process, input), "mq-exec-input").start();
             return process;
         } catch (IOException e) {
-            throw ExitException.failed("the command of --exec cannot be started", e);
+            throw ExitException.failed("the --exec command cannot be started", e);
         }
     }
 

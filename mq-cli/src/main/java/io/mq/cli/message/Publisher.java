@@ -61,7 +61,7 @@ public final class Publisher {
     }
 
     private long run(Consumer<Publisher> source, Stop stop) {
-        stop.wouldLeave("some of the messages may be published");
+        stop.wouldLeave("some messages may have been published");
         stop.watch();
         try {
             source.accept(this);
@@ -112,7 +112,7 @@ public final class Publisher {
     private String account() {
         long stored = confirmed.get();
         if (stored == sent) {
-            return sent == 0 ? "nothing was published" : "all up to line " + lastLine + " is published, and no more";
+            return sent == 0 ? "nothing was published" : "all messages up to line " + lastLine + " were published, and no later ones";
         }
         return "of the messages up to line %s, published: %s, not published: %s, unknown: %s"
                 .formatted(lastLine, stored, refused, sent - stored - refused.get());

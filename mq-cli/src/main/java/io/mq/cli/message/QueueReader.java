@@ -132,7 +132,7 @@ public final class QueueReader {
 
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
-            shell.note("mq: message %s may come again: %s"
+            shell.note("mq: message %s may be redelivered: %s"
                     .formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();

@@ -38,7 +38,7 @@ public final class ContextStore {
             return new ContextStore(
                     file,
                     Json.parse(Files.readString(file))
-                            .orElseThrow(() -> ExitException.failed(file + " is not JSON; mend it, or delete it")));
+                            .orElseThrow(() -> ExitException.failed(file + " is not valid JSON; fix or delete the file")));
         } catch (IOException e) {
             throw ExitException.failed(file + " cannot be read", e);
         }
@@ -88,8 +88,8 @@ public final class ContextStore {
 
     private String known(String name) {
         if (!names().contains(name)) {
-            throw ExitException.wrongCall("there is no context '%s'; %s"
-                    .formatted(name, Spelling.advice(name, names(), "'mq context list' shows them")));
+            throw ExitException.wrongCall("context '%s' does not exist; %s"
+                    .formatted(name, Spelling.advice(name, names(), "'mq context list' shows the saved contexts")));
         }
         return name;
     }

@@ -20,7 +20,16 @@ public final class Grpc {
      * contain the dump of a non-gRPC response.
      */
     public static String inWords(Throwable failure) {
-        return failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");
+        String text = failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");
+        if (!(failure instanceof MqException error)) {
+            return text;
+        }
+        Json metadata = Json.empty();
+        error.metadata().forEach(metadata::with);
+        // No spelling suggestions are needed, because commands look up the topic over REST first.
+        return ErrorMessages.forReason(error.reason(), metadata, kind -> List.of())
+                .map(message -> error.isOutcomeUnknown() ? message + " (the request may have taken effect)" : message)
+                .orElse(text);
     }
 
     /** Runs {@code work} with a gRPC client that uses the same node and credentials as {@code rest}, then closes it. */
@@ -46,7 +55,7 @@ public final class Grpc {
             }
             throw ExitException.failed(
                     e.reason().isEmpty()
-                            ? "gRPC at %s fails: %s; --grpc names another address".formatted(address, inWords(e))
+                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address".formatted(address, inWords(e))
                             : inWords(e));
         }
     }

@@ -51,7 +51,7 @@ final class HttpTransport {
     /** @param body the JSON request body, or an empty string */
     Answer send(String method, Route route, String body, String accept) {
         URI server = target.server();
-        String doubt = method.equals("GET") ? "" : ", and may have made the change";
+        String doubt = method.equals("GET") ? "" : ", but may have applied the change";
         try (Socket socket = new Socket(Proxy.NO_PROXY);
                 DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
             connection.bind(connect(socket));
@@ -61,14 +61,14 @@ final class HttpTransport {
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {
-            throw ExitException.failed("no TLS with %s: %s; --ca names the authority that vouches for the node"
+            throw ExitException.failed("the TLS connection to %s failed: %s; use --ca to specify the CA that signed the node's certificate"
                     .formatted(server, e.getMessage()));
         } catch (SocketTimeoutException e) {
-            throw ExitException.failed("%s does not answer in time%s".formatted(server, doubt));
+            throw ExitException.failed("%s did not respond in time%s".formatted(server, doubt));
         } catch (IOException | HttpException e) {
             // Omit the exception's message, which may contain raw bytes from another protocol.
             throw ExitException.failed(
-                    "%s gives no HTTP answer%s; --server names a node's HTTP address, https://… with TLS"
+                    "%s sent no valid HTTP response%s; --server must be a node's HTTP address, with https:// if it uses TLS"
                             .formatted(server, doubt));
         }
     }
@@ -105,7 +105,7 @@ final class HttpTransport {
             socket.connect(
                     new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
         } catch (IOException e) {
-            throw ExitException.failed(server + " does not answer; 'mq server' starts a node, --server names another");
+            throw ExitException.failed(server + " is unreachable; start a node with 'mq server', or specify another address with --server");
         }
         socket.setSoTimeout(answerMillisMax);
         socket.setTcpNoDelay(true);

@@ -6,7 +6,6 @@ import io.mq.cli.node.HttpTransport.Answer;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.Spelling;
 import io.mq.cli.shell.Stop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ public final class RestClient {
     private Answer ask(String method, Route route, Json body, String accept) {
         boolean isRead = method.equals("GET");
         if (!isRead) {
-            stop.wouldLeave("the node may have made the change");
+            stop.wouldLeave("the node may have applied the change");
         }
         for (int retries = 0; ; retries++) {
             Answer answer = http.send(method, route, body == null ? "" : body.toString(), accept);
@@ -134,11 +133,11 @@ public final class RestClient {
         if (problem.text("reason").equals("CORRUPT_DATA")) {
             throw new DamageException(text, problem.object("metadata"));
         }
-        throw ExitException.failed(text + (isStranger ? "; --user or --token-file says who asks" : ""));
+        throw ExitException.failed(text + (isStranger ? "; authenticate with --user or --token-file" : ""));
     }
 
     private String foreign(Answer answer) {
-        return "%s answers %s, but not as a node does that is ready: %s"
+        return "unexpected response from %s (HTTP %s), which is not an mq node or is not ready: %s"
                 .formatted(
                         target.server(),
                         answer.status(),
@@ -146,25 +145,7 @@ public final class RestClient {
     }
 
     private String inWords(Json problem) {
-        return switch (problem.text("reason")) {
-            case "TOPIC_NOT_FOUND" -> missing("topic", "topic", problem);
-            case "GROUP_NOT_FOUND" -> missing("group", "consumer_group", problem);
-            default -> problem.text("detail");
-        };
-    }
-
-    private String missing(String kind, String member, Json problem) {
-        return problem.object("metadata")
-                .find(member)
-                .map(name -> "there is no %s '%s'; %s'mq %s create %s' makes it"
-                        .formatted(
-                                kind,
-                                name,
-                                Spelling.nearest(name, firstNames(kind, ""))
-                                        .map(near -> "the nearest is '" + near + "', and ")
-                                        .orElse(""),
-                                kind,
-                                name))
+        return ErrorMessages.forReason(problem.text("reason"), problem.object("metadata"), kind -> firstNames(kind, ""))
                 .orElse(problem.text("detail"));
     }
 }

@@ -22,36 +22,36 @@ public final class SignIn {
             names = "--user",
             paramLabel = "USER",
             scope = ScopeType.INHERIT,
-            description = "Who asks. The password is in " + PASSWORD + " or --password-file, or is asked for.")
+            description = "The user to authenticate as. The password comes from " + PASSWORD + ", --password-file or a prompt.")
     private String user;
 
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "A file with the password of --user.")
+            description = "Read the password for --user from this file.")
     private Path passwordFile;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "A file with a token, instead of user and password.")
+            description = "Authenticate with the token in this file instead of a user and password.")
     private Path tokenFile;
 
     /** Returns the credentials given by the options, or empty if there are none. */
     Optional<Credentials> credentials(Shell shell) {
         if (tokenFile != null && user != null) {
-            throw ExitException.wrongCall("--user and --token-file are two ways to sign in; give one");
+            throw ExitException.wrongCall("specify --user or --token-file, not both");
         }
         if (passwordFile != null && user == null) {
-            throw ExitException.wrongCall("--password-file is for --user, which is missing");
+            throw ExitException.wrongCall("--password-file requires --user");
         }
         if (tokenFile != null) {
             return Optional.of(new Credentials(Optional.empty(), token()));
         }
         if (user != null && (user.isEmpty() || user.contains(":"))) {
-            throw ExitException.wrongCall("--user is empty or has a colon; the password goes into " + PASSWORD);
+            throw ExitException.wrongCall("--user must not be empty or contain a colon; pass the password in " + PASSWORD);
         }
         return Optional.ofNullable(user).map(name -> new Credentials(Optional.of(name), password(shell)));
     }
@@ -59,7 +59,7 @@ public final class SignIn {
     private String token() {
         String token = readSecret("--token-file", tokenFile).strip();
         if (!token.matches("[!-~]+")) {
-            throw ExitException.wrongCall("--token-file %s has no token; expected one word".formatted(tokenFile));
+            throw ExitException.wrongCall("--token-file %s has no token; expected a single token without whitespace".formatted(tokenFile));
         }
         return token;
     }
@@ -69,9 +69,9 @@ public final class SignIn {
             return readSecret("--password-file", passwordFile);
         }
         return shell.variable(PASSWORD)
-                .or(() -> shell.askSecret("Password of " + user))
+                .or(() -> shell.askSecret("Password for " + user))
                 .orElseThrow(() -> ExitException.wrongCall(
-                        "There is no password of %s; give it in %s or --password-file".formatted(user, PASSWORD)));
+                        "no password for user %s; set %s or use --password-file".formatted(user, PASSWORD)));
     }
 
     /** Reads a secret from a file, without the trailing newline that an editor or echo adds. */

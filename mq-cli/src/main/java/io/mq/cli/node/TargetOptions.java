@@ -21,28 +21,29 @@ public final class TargetOptions {
             names = {"--server", "-s", "--url"},
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
-            description = "A node's HTTP address. Default: MQ_SERVER, the context's, or " + USUAL_SERVER + ".")
+            description = "A node's HTTP address. Default: MQ_SERVER, the context's address, or " + USUAL_SERVER + ".")
     private String server;
 
     @Option(
             names = "--context",
             paramLabel = "CONTEXT",
             scope = ScopeType.INHERIT,
-            description = "A saved address with its sign-in. Default: MQ_CONTEXT, or the current one.")
+            description = "Use the address and credentials of this context. Default: MQ_CONTEXT, or the current"
+                    + " context.")
     private String context;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "The authorities, as PEM, that may vouch for the node. Default: those that Java trusts.")
+            description = "A PEM file of trusted CA certificates. Default: Java's trust store.")
     private Path authorities;
 
     @Option(
             names = "--grpc",
             paramLabel = "HOST:PORT",
             scope = ScopeType.INHERIT,
-            description = "Its gRPC address, where a tunnel or proxy has another than the node tells.")
+            description = "Override the gRPC address that the node advertises, for use with a tunnel or proxy.")
     private String grpc;
 
     @Mixin

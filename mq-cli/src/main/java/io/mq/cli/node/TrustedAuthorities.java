@@ -36,7 +36,7 @@ final class TrustedAuthorities {
         } catch (IOException e) {
             throw ExitException.unreadable("--ca", file, e);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this Java runtime does not support TLS", e);
         }
     }
 

@@ -72,8 +72,8 @@ public class ExitException extends RuntimeException {
             return "permission denied";
         }
         if (cause instanceof CharacterCodingException) {
-            return "it is not UTF-8";
+            return "invalid UTF-8";
         }
-        return Objects.requireNonNullElse(cause.getMessage(), "it ends too soon");
+        return Objects.requireNonNullElse(cause.getMessage(), "unexpected end of file");
     }
 }

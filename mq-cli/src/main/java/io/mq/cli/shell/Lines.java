@@ -119,7 +119,7 @@ public final class Lines {
         } else if (buffer.length < LINE_BYTES_MAX) {
             buffer = Arrays.copyOf(buffer, 2 * buffer.length);
         } else {
-            throw ExitException.failed(name + " has more than 256 MiB in one piece, which no node takes");
+            throw ExitException.failed(name + " contains a line or message larger than 256 MiB, which no node accepts");
         }
     }
 }

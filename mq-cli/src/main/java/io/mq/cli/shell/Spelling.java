@@ -29,7 +29,7 @@ public final class Spelling {
      */
     public static String advice(String typed, Collection<String> words, String otherwise) {
         return nearest(typed, words)
-                .map(word -> "the nearest is '" + word + "'")
+                .map(word -> "the closest match is '" + word + "'")
                 .orElse(otherwise);
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** TLS, sign-in and paging of the commands that ask a node. */
+/** Tests TLS, authentication and paging in the commands that use REST. */
 class RestClientTest extends WithRecordingNode {
 
     private static TestCertificate certificate;
@@ -78,7 +78,7 @@ class RestClientTest extends WithRecordingNode {
 
     @Test
     void nodeThatNobodyVouchesForIsToldNothing() {
-        assertThat(describe(secureUrl, "--token-file token").failed(1)).contains("no TLS with " + secureUrl, "--ca");
+        assertThat(describe(secureUrl, "--token-file token").failed(1)).contains("the TLS connection to " + secureUrl, "--ca");
         assertThat(asked).isEmpty();
     }
 
@@ -86,11 +86,11 @@ class RestClientTest extends WithRecordingNode {
     void nodeWithTheCertificateOfAnotherNameIsToldNothing() {
         assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem")
                         .failed(1))
-                .contains("no TLS");
+                .contains("the TLS connection to ");
         assertThat(asked).isEmpty();
     }
 
-    /** Asks the test's own server by an address that need not be this machine's. */
+    /** Addresses the test's own server by an address that the CLI does not treat as loopback. */
     @Test
     void secretsAreNotSentToOtherMachinesInPlainText() {
         assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token")
@@ -123,15 +123,15 @@ class RestClientTest extends WithRecordingNode {
     void strangerIsToldHowToSignIn() {
         status = 401;
 
-        assertThat(describe(url, "").failed(1)).contains("401", "--user or --token-file says who asks");
+        assertThat(describe(url, "").failed(1)).contains("401", "authenticate with --user or --token-file");
     }
 
     @ParameterizedTest
     @CsvSource({
         "--token-file two-lines, has no token",
         "--ca token, expected PEM",
-        "--user=zoë --token-file token, give one",
-        "--user zoë:secret, has a colon"
+        "--user=zoë --token-file token, not both",
+        "--user zoë:secret, contain a colon"
     })
     void wrongSignInIsRefusedWithoutItsSecret(String options, String reason) {
         assertThat(describe(secureUrl, options).failed(2)).contains(reason).doesNotContain("secret");
@@ -153,7 +153,7 @@ class RestClientTest extends WithRecordingNode {
             CompletableFuture<Void> answer = CompletableFuture.runAsync(() -> answerWithBinary(grpc));
 
             assertThat(describe("127.0.0.1:" + grpc.getLocalPort(), "").failed(1))
-                    .contains("gives no HTTP answer")
+                    .contains("sent no valid HTTP response")
                     .hasLineCount(1);
             answer.join();
         }

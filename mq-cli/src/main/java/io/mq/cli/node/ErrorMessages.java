@@ -1,0 +1,58 @@
+package io.mq.cli.node;
+
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Spelling;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Replaces server error messages that refer to RPCs or REST routes with messages that refer to CLI commands. The choice
+ * depends only on the error's reason and metadata, because the server's wording may change between versions.
+ */
+final class ErrorMessages {
+
+    private ErrorMessages() {}
+
+    /**
+     * Returns the CLI's message for an error, or empty if the server's message should be shown.
+     *
+     * @param existingNames returns the names of a kind ("topic" or "group"), for spelling suggestions
+     */
+    static Optional<String> forReason(String reason, Json metadata, Function<String, List<String>> existingNames) {
+        Optional<String> topic = metadata.find("topic");
+        Optional<String> group = metadata.find("consumer_group");
+        return switch (reason) {
+            case "TOPIC_NOT_FOUND" -> topic.map(name -> notFound("topic", name, existingNames.apply("topic")));
+            case "GROUP_NOT_FOUND" -> group.map(name -> notFound("group", name, existingNames.apply("group")));
+            case "TOPIC_EXISTS" -> topic.map(name -> topicExists(name, metadata.text("partitions")));
+            case "WRONG_ACK_MODE" -> group.map(ErrorMessages::wrongKind);
+            case "PRODUCER_NOT_FOUND" ->
+                Optional.of("the producer session has expired; rerun the command for the unpublished messages");
+            // The node has no such REST route, or the route does not support the HTTP method.
+            case "NOT_FOUND", "METHOD_NOT_ALLOWED" ->
+                Optional.of("the node does not support this command; check --server, and that the node is not older"
+                        + " than 'mq --version'");
+            default -> Optional.empty();
+        };
+    }
+
+    private static String notFound(String kind, String name, List<String> existing) {
+        String suggestion = Spelling.nearest(name, existing)
+                .map(match -> " (the closest match is '" + match + "')")
+                .orElse("");
+        return "there is no %1$s '%2$s'%3$s; create it with 'mq %1$s create %2$s'".formatted(kind, name, suggestion);
+    }
+
+    private static String topicExists(String topic, String partitions) {
+        return "topic '%s' already exists with different settings (partitions: %s)".formatted(topic, partitions)
+                + "; change them with 'mq topic alter %s'".formatted(topic);
+    }
+
+    /** The server uses one reason for both kinds of group, and the metadata does not say which kind it found. */
+    private static String wrongKind(String group) {
+        return "group '%s' is the wrong kind (log or queue) for this command; use another group,".formatted(group)
+                + " or convert a log group without members permanently with 'mq group alter %s --queue'"
+                        .formatted(group);
+    }
+}
