@@ -24,11 +24,12 @@ import io.mq.bench.state.GapsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 /** The entry point of {@code mq bench}, with one subcommand per benchmark. */
 @Command(
         name = "mq bench",
-        description = "Measures mq beside what it is compared with: an echo in the same server, or other brokers.",
+        description = "Benchmark mq against a baseline: an echo call on the same server, or other brokers.",
         subcommands = {
             ProduceCommand.class,
             ConsumeCommand.class,
@@ -55,7 +56,8 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class BenchCommand {
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option itself.
+    @Option(names = "--help", usageHelp = true, scope = ScopeType.INHERIT, description = "Show this help and exit.")
     private boolean isHelpWanted;
 
     private BenchCommand() {}

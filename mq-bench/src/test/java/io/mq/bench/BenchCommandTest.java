@@ -45,7 +45,7 @@ class BenchCommandTest {
     })
     void aNumberThatMakesNoRunIsRefused(String name, String option, String value) {
         assertThat(command.execute(name, option, value)).isEqualTo(BAD_OPTION);
-        assertThat(errors.toString()).contains(option, "'%s' is no whole number from".formatted(value));
+        assertThat(errors.toString()).contains(option, "'%s' is not an integer of at least".formatted(value));
     }
 
     @Test
@@ -71,7 +71,7 @@ class BenchCommandTest {
                     .doesNotThrowAnyException();
         }
         assertThat(command.execute("peers", "--cluster", "--only", "e2e-5")).isEqualTo(BAD_OPTION);
-        assertThat(errors.toString()).contains("'e2e-5' is none of", "e2e-500");
+        assertThat(errors.toString()).contains("'e2e-5' is not one of", "e2e-500");
     }
 
     @Test

@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "delivery",
         description = {
-            "Delivery to log groups on one node, in turns with a node of another version: of full batches,",
-            "and of batches of 1 KiB, where the server's work for each batch shows."
+            "Compare the log group delivery throughput of two server versions on one node.",
+            "Uses full batches, and 1 KiB batches that expose the per-batch overhead."
         },
         sortOptions = false)
 public final class DeliveryCommand implements Callable<Integer> {
@@ -44,30 +44,27 @@ public final class DeliveryCommand implements Callable<Integer> {
     @Option(
             names = "--beside",
             paramLabel = "JAR",
-            description = "The other server. Default: this version's, which shows the noise.")
+            description = "The baseline server's jar. Default: this version, which shows the measurement noise.")
     private Optional<Path> beside = Optional.empty();
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Of a second on each server. Default: 25.")
+            description = "Number of one-second rounds on each server. Default: 25.")
     private int rounds = 25;
 
-    @Option(names = "--quick", description = "Two rounds with a tenth of the messages.")
+    @Option(names = "--quick", description = "Run two rounds with a tenth of the messages.")
     private boolean isQuick;
 
     @Mixin
     private OutputMixin output;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (beside.isPresent() && !Files.isRegularFile(beside.get())) {
             throw new IOException(
-                    "--beside %s is no file; name the mq-server.jar of another version".formatted(beside.get()));
+                    "--beside %s is not a file; specify the mq-server.jar of another version".formatted(beside.get()));
         }
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("workload", "delivery");

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "filters",
         description = {
-            "How many stored messages a log group with a filter gets past, in turns with a group without one:",
-            "where all of them match, and where one in ten does."
+            "Compare the read throughput of log groups with and without a filter.",
+            "Uses one filter that matches all messages, and one that matches a tenth."
         },
         sortOptions = false)
 public final class FiltersCommand implements Callable<Integer> {
@@ -39,14 +39,11 @@ public final class FiltersCommand implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Of a million messages for each group. Default: 9.")
+            description = "Number of rounds, each with a million messages per group. Default: 9.")
     private int rounds = 9;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -30,35 +30,32 @@ abstract class EchoCommand implements Callable<Integer> {
             names = "--bytes",
             converter = WholeNumber.FromOne.class,
             defaultValue = "100",
-            description = "Payload. Default: 100.")
+            description = "Payload size in bytes. Default: 100.")
     private int bytes;
 
     @Option(
             names = "--in-flight",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1024",
-            description = "Messages sent and not answered. Default: 1024.")
+            description = "Number of messages in flight. Default: 1024.")
     private int inFlight;
 
     @Option(
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of each measurement. Default: 5.")
+            description = "Duration of each measurement in seconds. Default: 5.")
     private int seconds;
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of both in turn, after one to warm up. Default: 5.")
+            description = "Number of rounds after one warm-up round. Default: 5.")
     private int rounds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     private final String name;
 

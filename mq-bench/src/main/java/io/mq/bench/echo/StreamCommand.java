@@ -19,15 +19,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stream",
         description = {
-            "A stream of single messages, fsync before each result,",
-            "beside a streaming echo of the same size (PingStream)."
+            "Compare streaming publishes with a streaming echo (PingStream) of the same size.",
+            "Each frame has one message, which is fsynced before it is acknowledged."
         },
         sortOptions = false)
 public final class StreamCommand extends EchoCommand {
 
     private static final List<Boolean> ECHOED = List.of(true);
 
-    @Option(names = "--one-by-one", description = "Have each result come in a response of its own.")
+    @Option(names = "--one-by-one", description = "Request a separate response for each publish result.")
     private boolean isOneByOne;
 
     StreamCommand() {

@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 /** Compares unary Publish with the Ping echo, using one message per call and many calls in flight. */
 @Command(
         name = "unary",
-        description = "One message per call, fsync before the answer, beside an echo of the same size (Ping).",
+        description = "Compare unary publishes, each fsynced before its response, with an echo call (Ping)"
+                    + " of the same size.",
         sortOptions = false)
 public final class UnaryCommand extends EchoCommand {
 

@@ -27,8 +27,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clusters",
         description = {
-            "Three nodes in turns with three of one shard, which may be of another version: publishing and delivery of 1 KiB,",
-            "delay at 200 messages a second, memory, and the delay that kill -9 of a leader makes."
+            "Compare a three-node cluster with a single-shard baseline cluster, which may run"
+                    + " another version.",
+            "Measures publish and delivery throughput at 1 KiB, latency at 200 messages/s,"
+                    + " memory, and the delay after kill -9 of a leader."
         },
         sortOptions = false)
 public final class ClustersCommand implements Callable<Integer> {
@@ -43,34 +45,31 @@ public final class ClustersCommand implements Callable<Integer> {
             names = "--shards",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1",
-            description = "Of the cluster that is measured. Default: 1.")
+            description = "Number of shards in the measured cluster. Default: 1.")
     private int shards;
 
     @Option(
             names = "--beside",
             paramLabel = "JAR",
-            description = "The server of the other cluster. Default: this version's.")
+            description = "The baseline cluster's server jar. Default: this version.")
     private Optional<Path> beside = Optional.empty();
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of both clusters in turn, after one to warm up. Default: 5.")
+            description = "Number of rounds after one warm-up round. Default: 5.")
     private int rounds;
 
     @Option(
             names = "--kills",
             converter = WholeNumber.FromOne.class,
             defaultValue = "3",
-            description = "Of a leader in each cluster. Default: 3.")
+            description = "Number of leader kills in each cluster. Default: 3.")
     private int kills;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     private interface Measurement {
         double of(DeliveringCluster cluster) throws IOException, InterruptedException;

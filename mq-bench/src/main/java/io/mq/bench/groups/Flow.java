@@ -69,7 +69,7 @@ final class Flow implements AutoCloseable {
                             .toPartition(i % DeliveringCluster.PARTITIONS));
         }
         if (!arrived.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("%d of %d messages have arrived".formatted(arrived.availablePermits(), count));
+            throw new IOException("only %d of %d messages arrived".formatted(arrived.availablePermits(), count));
         }
         return delays.keySet().stream()
                 .filter(place -> !before.contains(place))

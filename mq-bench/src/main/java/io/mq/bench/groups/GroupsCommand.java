@@ -19,8 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "groups",
         description = {
-            "Many consumer groups read all that is stored, from three nodes whose shards have several leaders and from",
-            "three with one shard, in turns; and what each node has to do with it."
+            "Compare delivery to many consumer groups in multi-shard and single-shard clusters of"
+                    + " three nodes.",
+            "Each group reads all stored messages. Also reports the load on each node."
         },
         sortOptions = false)
 public final class GroupsCommand implements Callable<Integer> {
@@ -29,42 +30,39 @@ public final class GroupsCommand implements Callable<Integer> {
             names = "--shards",
             converter = WholeNumber.FromTwo.class,
             defaultValue = "6",
-            description = "Of the cluster that is compared with one of a single shard. Default: 6.")
+            description = "Number of shards in the multi-shard cluster. Default: 6.")
     private int shards;
 
     @Option(
             names = "--groups",
             converter = WholeNumber.FromOne.class,
             defaultValue = "12",
-            description = "Each with one consumer. Default: 12.")
+            description = "Number of groups, each with one consumer. Default: 12.")
     private int groups;
 
     @Option(
             names = "--messages",
             converter = WholeNumber.FromOne.class,
             defaultValue = "100000",
-            description = "That are stored, and that each group reads. Default: 100000.")
+            description = "Number of stored messages, which each group reads. Default: 100000.")
     private int messages;
 
     @Option(
             names = "--bytes",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1024",
-            description = "Payload. Default: 1024.")
+            description = "Payload size in bytes. Default: 1024.")
     private int bytes;
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of both clusters in turn, after one to warm up. Default: 5.")
+            description = "Number of rounds after one warm-up round. Default: 5.")
     private int rounds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws Exception {

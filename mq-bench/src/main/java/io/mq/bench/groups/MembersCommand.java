@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "members",
         description =
-                "Three nodes with many consumer groups lose one by kill -9: how long until each group has all members again and each partition an owner.",
+                "Measure how long many consumer groups take to regain all members and assign all"
+                    + " partitions after kill -9 of one of three nodes.",
         sortOptions = false)
 public final class MembersCommand implements Callable<Integer> {
 
@@ -45,28 +46,25 @@ public final class MembersCommand implements Callable<Integer> {
             names = "--groups",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1000",
-            description = "All of one topic with six partitions. Default: 1000.")
+            description = "Number of groups, which all read one topic with six partitions. Default: 1000.")
     private int groups;
 
     @Option(
             names = "--members",
             converter = WholeNumber.FromOne.class,
             defaultValue = "10",
-            description = "Of each group. Default: 10.")
+            description = "Number of members per group. Default: 10.")
     private int members;
 
     @Option(
             names = "--shards",
             converter = WholeNumber.FromOne.class,
             defaultValue = "6",
-            description = "Of the cluster. Default: 6.")
+            description = "Number of shards. Default: 6.")
     private int shards;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     private final List<MqClient> clients = new ArrayList<>();
     private final AtomicLong assignments = new AtomicLong();
@@ -127,7 +125,7 @@ public final class MembersCommand implements Callable<Integer> {
                 .collect(Collectors.toCollection(ArrayDeque::new));
         while (!unsettled.isEmpty()) {
             if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new TimeoutException("%d groups have not settled after %s".formatted(unsettled.size(), PATIENCE));
+                throw new TimeoutException("%d groups are still rebalancing after %s".formatted(unsettled.size(), PATIENCE));
             }
             Map<String, CompletableFuture<Boolean>> looks = Stream.generate(unsettled::poll)
                     .limit(Math.min(ASKED_AT_ONCE, unsettled.size()))

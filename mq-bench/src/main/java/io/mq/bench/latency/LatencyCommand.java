@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /** Measures publish-to-delivery latency at a fixed message rate. */
 @Command(
         name = "latency",
-        description = "From publishing to delivery at a fixed rate, one producer and one subscriber.",
+        description = "Measure publish-to-delivery latency at a fixed rate, with one producer and one subscriber.",
         sortOptions = false)
 public final class LatencyCommand implements Callable<Integer> {
 
@@ -36,28 +36,25 @@ public final class LatencyCommand implements Callable<Integer> {
             names = "--bytes",
             converter = WholeNumber.FromEight.class,
             defaultValue = "100",
-            description = "Payload, 8 at least. Default: 100.")
+            description = "Payload size in bytes, at least 8. Default: 100.")
     private int bytes;
 
     @Option(
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "20",
-            description = "Of the measurement. Default: 20.")
+            description = "Duration of the measurement in seconds. Default: 20.")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             converter = WholeNumber.FromZero.class,
             defaultValue = "20",
-            description = "Seconds before it. Default: 20.")
+            description = "Warm-up time in seconds. Default: 20.")
     private int warmUpSeconds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws Exception {

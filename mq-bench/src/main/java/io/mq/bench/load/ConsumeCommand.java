@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** Measures consumer throughput on previously published messages, with no producers running. */
 @Command(
         name = "consume",
-        description = "Consumers alone: they read what producers have published before, all of it.",
+        description = "Measure consumer throughput on previously published messages, without producers.",
         sortOptions = false)
 public final class ConsumeCommand extends LoadCommand {
 

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Base class of the produce, consume and mixed benchmarks. Subclasses choose which load to run. */
 abstract class LoadCommand implements Callable<Integer> {
@@ -21,9 +20,6 @@ abstract class LoadCommand implements Callable<Integer> {
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     /** Runs the load and returns the results by name. */
     abstract Map<String, Object> run(LoadRun run) throws IOException, InterruptedException;

@@ -11,52 +11,52 @@ public final class LoadMixin {
             names = "--bytes",
             converter = WholeNumber.FromEight.class,
             defaultValue = "100",
-            description = "Payload, 8 at least. Default: 100.")
+            description = "Payload size in bytes, at least 8. Default: 100.")
     int bytes;
 
     @Option(
             names = "--partitions",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1",
-            description = "Of the topic. Default: 1.")
+            description = "Number of partitions. Default: 1.")
     int partitions;
 
     @Option(
             names = "--producers",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1",
-            description = "Each with a connection of its own. Default: 1.")
+            description = "Number of producers, each with its own connection. Default: 1.")
     int producers;
 
     @Option(
             names = "--consumers",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1",
-            description = "Members of one group. Default: 1.")
+            description = "Number of consumers, all in one group. Default: 1.")
     int consumers;
 
     @Option(
             names = "--rate",
             converter = WholeNumber.FromZero.class,
             defaultValue = "0",
-            description = "Messages per second in all; 0 for as many as go. Default: 0.")
+            description = "Total messages per second, or 0 for no limit. Default: 0.")
     int rate;
 
-    @Option(names = "--codec", defaultValue = "NONE", description = "NONE, LZ4 or ZSTD. Default: NONE.")
+    @Option(names = "--codec", defaultValue = "NONE", description = "Compression codec: NONE, LZ4 or ZSTD. Default: NONE.")
     Compression codec;
 
     @Option(
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "10",
-            description = "Of the measurement. Default: 10.")
+            description = "Duration of the measurement in seconds. Default: 10.")
     int seconds;
 
     @Option(
             names = "--warm-up",
             converter = WholeNumber.FromZero.class,
             defaultValue = "10",
-            description = "Seconds before it. Default: 10.")
+            description = "Warm-up time in seconds. Default: 10.")
     int warmUpSeconds;
 
     LoadShape shape() {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** Runs producers and consumers concurrently and measures throughput and end-to-end latency. */
 @Command(
         name = "mixed",
-        description = "Producers and consumers at the same time, and how long a message takes from one to the other.",
+        description = "Measure throughput and end-to-end latency with concurrent producers and consumers.",
         sortOptions = false)
 public final class MixedCommand extends LoadCommand {
 

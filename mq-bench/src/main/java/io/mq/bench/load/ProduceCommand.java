@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** Measures producer throughput and acknowledgement latency, with no consumers running. */
 @Command(
         name = "produce",
-        description = "Producers alone: how many messages are acknowledged, and after how long.",
+        description = "Measure producer throughput and acknowledgement latency, without consumers.",
         sortOptions = false)
 public final class ProduceCommand extends LoadCommand {
 

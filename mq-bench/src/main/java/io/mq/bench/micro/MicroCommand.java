@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "micro",
         description = {
-            "The journal, the batch format, the segment read, publishing and delivery by themselves, with what each allocates"
-                    + " (JMH).",
+            "Run JMH microbenchmarks of the journal, batch format, segment reads, publishing and"
+                    + " delivery, with allocation profiling.",
             "Takes a few minutes."
         },
         sortOptions = false)
@@ -31,11 +31,8 @@ public final class MicroCommand implements Callable<Integer> {
             description = "A regular expression for the names of the benchmarks to run. Default: all.")
     private String pattern;
 
-    @Option(names = "--quick", description = "One second each, for a first impression.")
+    @Option(names = "--quick", description = "Run each benchmark for one second, for a rough estimate.")
     private boolean isQuick;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws Exception {

@@ -123,7 +123,7 @@ public class PublishBenchmark {
                             BatchParser.parse(new ProtoInput(new ByteArrayInputStream(message), message.length)),
                             Optional.empty());
         } catch (IOException e) {
-            throw new AssertionError("bytes in memory cannot fail to be read", e);
+            throw new AssertionError("reading from memory cannot fail", e);
         }
     }
 }

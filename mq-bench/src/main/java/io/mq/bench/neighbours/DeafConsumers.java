@@ -62,7 +62,7 @@ final class DeafConsumers implements BadNeighbour {
                 .setBatch(Batches.sound(BATCH_BYTES))
                 .build();
         for (int i = 0; i < STORED_BATCHES; i++) {
-            var stored = calls.publishBatch(request);
+            calls.publishBatch(request);
         }
     }
 

@@ -20,6 +20,7 @@ enum Neighbour {
 
     private final String label;
     private final String what;
+    @SuppressWarnings("ImmutableEnumChecker") // The connectors are stateless constructor references.
     private final Function<Endpoint, BadNeighbour> connector;
 
     Neighbour(String label, String what, Function<Endpoint, BadNeighbour> connector) {

@@ -55,7 +55,8 @@ final class NeighbourCommand implements Callable<Integer> {
             return;
         }
         neighbour.begin();
-        var end = in.readLine();
+        // Wait for the next line or the end of input.
+        in.readLine();
         out.println(ACTS + " " + neighbour.acts());
     }
 }

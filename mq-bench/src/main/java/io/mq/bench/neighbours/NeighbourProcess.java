@@ -41,7 +41,7 @@ final class NeighbourProcess implements Closeable {
                 NeighbourCommand.class,
                 arguments(neighbour, server)));
         try {
-            var ready = launched.await(NeighbourCommand.READY);
+            launched.await(NeighbourCommand.READY);
         } catch (IOException e) {
             launched.close();
             throw e;
@@ -72,7 +72,7 @@ final class NeighbourProcess implements Closeable {
         String line = process.nextLine().orElse("");
         if (!line.startsWith(word)) {
             process.awaitSuccess();
-            throw new IOException("a neighbour was to say '%s' and said '%s'".formatted(word, line));
+            throw new IOException("expected '%s' from the neighbour process, but got '%s'".formatted(word, line));
         }
         return line.substring(word.length()).strip();
     }

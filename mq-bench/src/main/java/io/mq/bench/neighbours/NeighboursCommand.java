@@ -23,8 +23,9 @@ import picocli.CommandLine.TypeConversionException;
 /** Measures the delivery latency of normal traffic, first alone and then alongside each kind of misbehaving client. */
 @Command(
         name = "neighbours",
-        description = "How long deliveries take while other clients behave badly: one producer and one subscriber at a"
-                + " fixed rate, alone and beside each bad neighbour in turn.",
+        description = "Measure how misbehaving clients (noisy neighbours) affect delivery latency. One"
+                    + " producer and one subscriber run at a fixed rate, first alone and then with each"
+                    + " neighbour.",
         sortOptions = false)
 public final class NeighboursCommand implements Callable<Integer> {
 
@@ -42,8 +43,8 @@ public final class NeighboursCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             converter = ToNeighbour.class,
-            description = "Some of damaged-frames, false-commits, endless-credit, resets, deaf-producers,"
-                    + " deaf-consumers, wrong-passwords. Default: all.")
+            description = "Neighbours to run: damaged-frames, false-commits, endless-credit, resets,"
+                    + " deaf-producers, deaf-consumers, wrong-passwords. Default: all.")
     private List<Neighbour> only = List.of(Neighbour.values());
 
     @Option(
@@ -57,28 +58,25 @@ public final class NeighboursCommand implements Callable<Integer> {
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "10",
-            description = "Of each measurement. Default: 10.")
+            description = "Duration of each measurement in seconds. Default: 10.")
     private int seconds;
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "3",
-            description = "Of all measurements in turn. Default: 3.")
+            description = "Number of rounds of all measurements. Default: 3.")
     private int rounds;
 
     @Option(
             names = "--warm-up",
             converter = WholeNumber.FromZero.class,
             defaultValue = "20",
-            description = "Seconds before the first. Default: 20.")
+            description = "Warm-up time in seconds before the first measurement. Default: 20.")
     private int warmUpSeconds;
 
     @Option(names = "--json", description = "Print a line of JSON for each neighbour.")
     private boolean isJsonWanted;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     private final Map<String, Effect> effects = new LinkedHashMap<>();
 
@@ -118,7 +116,7 @@ public final class NeighboursCommand implements Callable<Integer> {
     /** Merges one round into the results. Percentiles are computed over all rounds combined. */
     private void add(String neighbour, long acts, Latencies latencies) {
         System.err.printf(
-                Locale.ROOT, "  p99 beside %s: %.3f ms%n", neighbour, Latencies.percentile(latencies.delivered(), 99));
+                Locale.ROOT, "  p99 with %s: %.3f ms%n", neighbour, Latencies.percentile(latencies.delivered(), 99));
         effects.merge(neighbour, new Effect(neighbour, acts, latencies.delivered()), (before, now) -> {
             before.delivered().add(now.delivered());
             return new Effect(neighbour, before.acts() + now.acts(), before.delivered());
@@ -130,7 +128,7 @@ public final class NeighboursCommand implements Callable<Integer> {
         @Override
         public Neighbour convert(String label) {
             return Neighbour.find(label)
-                    .orElseThrow(() -> new TypeConversionException("there is no neighbour '%s'".formatted(label)));
+                    .orElseThrow(() -> new TypeConversionException("unknown neighbour '%s'".formatted(label)));
         }
     }
 }

@@ -23,6 +23,6 @@ final class Resets extends PacedNeighbour {
     @Override
     void act() {
         StreamObserver<PublishStreamRequest> stream = calls.publishStream(new Ignored<PublishStreamResponse>());
-        ((ClientCallStreamObserver<PublishStreamRequest>) stream).cancel("as a bad neighbour does", null);
+        ((ClientCallStreamObserver<PublishStreamRequest>) stream).cancel("cancelled deliberately by the benchmark", null);
     }
 }

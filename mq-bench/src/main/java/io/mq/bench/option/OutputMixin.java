@@ -16,7 +16,7 @@ public final class OutputMixin {
     @Option(names = "--json", description = "Print one line of JSON.")
     private boolean isJsonWanted;
 
-    @Option(names = "--csv", description = "Print a line of names and a line of values.")
+    @Option(names = "--csv", description = "Print CSV: a header line and a line of values.")
     private boolean isCsvWanted;
 
     public boolean isForPeople() {

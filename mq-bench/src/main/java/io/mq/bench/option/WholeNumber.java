@@ -50,6 +50,6 @@ public abstract class WholeNumber implements ITypeConverter<Integer> {
         } catch (NumberFormatException e) {
             // Reported below with the same message as a number that is too small.
         }
-        throw new TypeConversionException("'%s' is no whole number from %d on".formatted(value, min));
+        throw new TypeConversionException("'%s' is not an integer of at least %d".formatted(value, min));
     }
 }

@@ -16,9 +16,10 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "peers",
         description = {
-            "The same workloads on mq, Kafka and NATS JetStream in turn, and the ratio of mq to each of them.",
-            "One node of each, or with --cluster three that keep three copies.",
-            "Takes half an hour and 10 GB of disk meanwhile; with --quick three minutes and 3 GB, for a first impression."
+            "Run the same workloads on mq, Kafka and NATS JetStream, and report mq's ratio to each.",
+            "Each broker has one node, or three nodes and three replicas with --cluster.",
+            "Needs half an hour and 10 GB of temporary disk space, or three minutes and 3 GB for"
+                    + " a rough estimate with --quick."
         },
         sortOptions = false)
 public final class PeersCommand extends SideBySideCommand {
@@ -29,7 +30,7 @@ public final class PeersCommand extends SideBySideCommand {
             names = "--runs",
             converter = WholeNumber.FromOne.class,
             paramLabel = "N",
-            description = "On each broker in turn; medians count. Default: 3.")
+            description = "Number of runs per broker. Medians are reported. Default: 3.")
     private Integer runs;
 
     @Option(
@@ -38,8 +39,9 @@ public final class PeersCommand extends SideBySideCommand {
             paramLabel = "WORKLOAD",
             converter = ToWorkload.class,
             description =
-                    "Some of publish-100B, publish-1KiB, consume-100B, consume-1KiB, unary-publish, e2e-1000, e2e-500."
-                            + " Default: all but e2e-500; with --cluster publish-100B, publish-1KiB, e2e-500.")
+                    "Workloads to run: publish-100B, publish-1KiB, consume-100B, consume-1KiB,"
+                    + " unary-publish, e2e-1000, e2e-500. Default: all except e2e-500; with --cluster:"
+                    + " publish-100B, publish-1KiB, e2e-500.")
     private List<Workload> workloads = List.of();
 
     @Option(
@@ -47,7 +49,8 @@ public final class PeersCommand extends SideBySideCommand {
             split = ",",
             paramLabel = "PEER",
             converter = ToPeerName.class,
-            description = "Some of kafka, kafka-fsync, nats. Default: all that can run here.")
+            description = "Brokers to compare with: kafka, kafka-fsync, nats. Default: all that are available"
+                    + " on this machine.")
     private List<String> peers = Peers.OTHERS.stream().map(Peer::name).toList();
 
     @Override
@@ -70,7 +73,7 @@ public final class PeersCommand extends SideBySideCommand {
         @Override
         public Workload convert(String label) {
             return Workload.find(label)
-                    .orElseThrow(() -> new TypeConversionException("'%s' is none of %s"
+                    .orElseThrow(() -> new TypeConversionException("'%s' is not one of %s"
                             .formatted(label, Arrays.toString(Workload.values()).replaceAll("[\\[\\]]", ""))));
         }
     }
@@ -82,7 +85,7 @@ public final class PeersCommand extends SideBySideCommand {
             return Peers.find(name, Peers.OTHERS)
                     .map(Peer::name)
                     .orElseThrow(() -> new TypeConversionException(
-                            "'%s' is none of %s".formatted(name, Peers.names(Peers.OTHERS))));
+                            "'%s' is not one of %s".formatted(name, Peers.names(Peers.OTHERS))));
         }
     }
 }

@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "queues",
         description = {
-            "Queue groups in turn with Kafka's share groups: confirmed single acks a second with 1, 10 and 100 workers,",
-            "and the delay from publishing to a worker. Takes four minutes."
+            "Compare queue groups with Kafka's share groups.",
+            "Measures confirmed individual acks per second with 1, 10 and 100 workers, and"
+                    + " publish-to-worker latency. Takes four minutes."
         },
         sortOptions = false)
 public final class QueuesCommand extends SideBySideCommand {
@@ -22,7 +23,7 @@ public final class QueuesCommand extends SideBySideCommand {
             names = "--runs",
             converter = WholeNumber.FromOne.class,
             paramLabel = "N",
-            description = "On each broker in turn; medians count. Default: 1.")
+            description = "Number of runs per broker. Medians are reported. Default: 1.")
     private int runs = 1;
 
     @Option(
@@ -30,7 +31,7 @@ public final class QueuesCommand extends SideBySideCommand {
             split = ",",
             paramLabel = "WORKLOAD",
             converter = PeersCommand.ToWorkload.class,
-            description = "Some of acks-1, acks-10, acks-100, queue-e2e-500. Default: all.")
+            description = "Workloads to run: acks-1, acks-10, acks-100, queue-e2e-500. Default: all.")
     private List<Workload> workloads =
             Stream.of(Workload.values()).filter(Workload::isOfQueue).toList();
 
@@ -39,7 +40,8 @@ public final class QueuesCommand extends SideBySideCommand {
             split = ",",
             paramLabel = "PEER",
             converter = PeersCommand.ToPeerName.class,
-            description = "Some of kafka, kafka-fsync. Default: kafka-fsync, which is as durable as mq.")
+            description = "Brokers to compare with: kafka, kafka-fsync. Default: kafka-fsync, which is as"
+                    + " durable as mq.")
     private List<String> peers = List.of("kafka-fsync");
 
     @Override

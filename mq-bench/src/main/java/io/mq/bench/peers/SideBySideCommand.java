@@ -23,14 +23,14 @@ import picocli.CommandLine.Spec;
 /** Base class of the commands that run the same workloads on mq and on other brokers. */
 abstract class SideBySideCommand implements Callable<Integer> {
 
-    @Option(names = "--quick", description = "Once, with short measurements: under three minutes in all.")
+    @Option(names = "--quick", description = "Run once with short measurements, in under three minutes.")
     private boolean isQuick;
 
     @Option(
             names = "--cluster",
             description =
-                    "Three nodes of each on this machine, three copies of each message, an acknowledgement when two"
-                            + " have it at least.")
+                    "Run three local nodes of each broker with three replicas. A message is acknowledged"
+                    + " when at least two nodes have it.")
     private boolean isCluster;
 
     @Mixin
@@ -39,21 +39,18 @@ abstract class SideBySideCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Where the brokers keep their data meanwhile; created where it is missing."
-                    + " Default: the directory for temporary files.")
+            description = "Directory for the brokers' temporary data, created if missing. Default: the system's"
+                    + " temporary directory.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
             names = "--chart",
             paramLabel = "FILE",
-            description = "Draw the results as SVG too: a panel for each workload, a bar for each broker.")
+            description = "Also write an SVG chart, with one panel per workload and one bar per broker.")
     private Path chart;
 
     @Option(names = "--json", description = "Print one line of JSON for each workload and broker.")
     private boolean isJsonWanted;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Spec
     private CommandSpec spec;
@@ -119,7 +116,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--chart %s cannot be written; name a file in a directory that is there".formatted(chart));
+                    "--chart %s cannot be written; specify a file in an existing directory".formatted(chart));
         }
     }
 
@@ -133,7 +130,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--data-dir %s cannot be used: %s; name a directory, there or not, on a disk with room"
+                    "--data-dir %s cannot be used: %s; specify a new or existing directory on a disk with enough free space"
                             .formatted(directory, e.getMessage()),
                     e);
         }

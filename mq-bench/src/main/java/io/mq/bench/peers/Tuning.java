@@ -19,15 +19,15 @@ final class Tuning {
     @Option(
             names = KAFKA_PRODUCER,
             paramLabel = "KEY=VALUE",
-            description = "A setting of Kafka's producer, in all workloads that are run; may be given several times."
-                    + " Default: what is advised, as printed before the results.")
+            description = "Override a Kafka producer setting in all workloads. Repeatable. Default: the"
+                    + " recommended settings, which are printed before the results.")
     private Map<String, String> kafkaProducer = new LinkedHashMap<>();
 
     @Option(
             names = NATS_IN_FLIGHT,
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "How many messages NATS's producer has unacknowledged at the most, but in unary-publish."
+            description = "Maximum unacknowledged messages of the NATS producer, except in unary-publish."
                     + " Default: 4000.")
     private int natsInFlight = NatsPeer.IN_FLIGHT_MAX;
 

@@ -42,7 +42,7 @@ public final class LowestPriority {
             return trial.waitFor() == 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while a process started", e);
+            throw new IOException("interrupted while starting a process", e);
         }
     }
 }

@@ -28,9 +28,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scale",
         description = {
-            "One producer as fast as it goes, to many partitions and to one: without keys, and with each message for",
-            "the next partition. Then beside many idle subscriptions and beside one, in turns; and the memory that an",
-            "idle subscription takes."
+            "Measure one producer's maximum throughput with many partitions and with many idle"
+                    + " subscriptions.",
+            "The baselines have one partition and one subscription. Partitions are measured with"
+                    + " keyless and with round-robin messages.",
+            "Also reports the memory per idle subscription."
         },
         sortOptions = false)
 public final class ScaleCommand implements Callable<Integer> {
@@ -44,56 +46,54 @@ public final class ScaleCommand implements Callable<Integer> {
             names = "--partitions",
             converter = WholeNumber.FromTwo.class,
             defaultValue = "1000",
-            description = "Of the topic that is compared with one of a single partition. Default: 1000.")
+            description = "Number of partitions to compare with a single partition. Default: 1000.")
     private int partitions;
 
     @Option(
             names = "--subscriptions",
             converter = WholeNumber.FromTwo.class,
             defaultValue = "1000",
-            description = "Consume streams on a topic where nothing arrives. Default: 1000.")
+            description = "Number of idle subscriptions (Consume streams on an empty topic). Default: 1000.")
     private int subscriptions;
 
     @Option(
             names = "--connections",
             converter = WholeNumber.FromOne.class,
             defaultValue = "100",
-            description = "That the subscriptions share. Default: 100, ten subscriptions each.")
+            description = "Number of connections that the subscriptions share. Default: 100, with ten"
+                    + " subscriptions each.")
     private int connections;
 
     @Option(
             names = "--bytes",
             converter = WholeNumber.FromEight.class,
             defaultValue = "100",
-            description = "Payload, 8 at least. Default: 100.")
+            description = "Payload size in bytes, at least 8. Default: 100.")
     private int bytes;
 
     @Option(
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of each measurement. Default: 5.")
+            description = "Duration of each measurement in seconds. Default: 5.")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             converter = WholeNumber.FromZero.class,
             defaultValue = "2",
-            description = "Seconds before each measurement. Default: 2.")
+            description = "Warm-up time in seconds before each measurement. Default: 2.")
     private int warmUpSeconds;
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of both sides in turn, after one to warm up. Default: 5.")
+            description = "Number of rounds after one warm-up round. Default: 5.")
     private int rounds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws Exception {

@@ -11,6 +11,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A security feature whose cost is measured, with the server configurations without and with the feature. */
+@SuppressWarnings("ImmutableEnumChecker") // Start holds only a flag and a map from Map.of.
 enum Layer {
     TLS(new Start(false, Map.of()), new Start(true, Map.of(Layer.SIGN_IN_KEY, "off"))),
     SIGN_IN(new Start(true, Map.of(Layer.SIGN_IN_KEY, "off")), new Start(true, Map.of())),
@@ -57,7 +58,7 @@ enum Layer {
                     return layer;
                 }
             }
-            throw new TypeConversionException("there is no layer '%s'".formatted(label));
+            throw new TypeConversionException("unknown layer '%s'".formatted(label));
         }
     }
 }

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 /** Measures a secured node's startup time, memory, TLS handshake rate and certificate reload time. */
 @Command(
         name = "secured-start",
-        description = "Start-up time and memory of a secured node beside an open one, its handshakes per second, and"
-                + " how soon it shows a new certificate.",
+        description = "Compare the startup time and memory of a secured and an unsecured node, and measure"
+                    + " the TLS handshake rate and certificate reload time.",
         sortOptions = false)
 public final class SecuredStartCommand implements Callable<Integer> {
 
@@ -39,14 +39,11 @@ public final class SecuredStartCommand implements Callable<Integer> {
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "3",
-            description = "Starts of each node, in turn; the median is shown. Default: 3.")
+            description = "Number of starts per node. The median is reported. Default: 3.")
     private int rounds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     private final Map<String, List<Double>> samples = new LinkedHashMap<>();
 
@@ -104,7 +101,7 @@ public final class SecuredStartCommand implements Callable<Integer> {
         while (handshakes.next().equals(before)) {
             if (Instant.now().isAfter(changed.plus(RENEWAL_MAX))) {
                 throw new IOException(
-                        "the node still shows its old certificate after %d s".formatted(RENEWAL_MAX.toSeconds()));
+                        "the node still presents its old certificate after %d s".formatted(RENEWAL_MAX.toSeconds()));
             }
         }
         return Duration.between(changed, Instant.now());

@@ -27,8 +27,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "security",
         description = {
-            "What TLS, sign-in with rules, and encryption on disk cost: a server with each beside one without it, in",
-            "turns. One producer as fast as it goes, and how long acknowledgements take at a fixed rate."
+            "Measure the cost of TLS, authentication with access rules, and encryption at rest.",
+            "Compares servers with and without each feature: one producer's maximum throughput,"
+                    + " and acknowledgement latency at a fixed rate."
         },
         sortOptions = false)
 public final class SecurityCommand implements Callable<Integer> {
@@ -40,49 +41,46 @@ public final class SecurityCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "LAYER",
             converter = Layer.Converter.class,
-            description = "Some of tls, sign-in, encryption. Default: all.")
+            description = "Features to measure: tls, sign-in, encryption. Default: all.")
     private List<Layer> only = List.of(Layer.values());
 
     @Option(
             names = "--bytes",
             converter = WholeNumber.FromEight.class,
             defaultValue = "1024",
-            description = "Payload, 8 at least. Default: 1024.")
+            description = "Payload size in bytes, at least 8. Default: 1024.")
     private int bytes;
 
     @Option(
             names = "--rate",
             converter = WholeNumber.FromOne.class,
             defaultValue = "1000",
-            description = "Messages per second while times are taken. Default: 1000.")
+            description = "Messages per second during the latency measurement. Default: 1000.")
     private int rate;
 
     @Option(
             names = "--seconds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of each measurement. Default: 5.")
+            description = "Duration of each measurement in seconds. Default: 5.")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             converter = WholeNumber.FromZero.class,
             defaultValue = "2",
-            description = "Seconds before each measurement. Default: 2.")
+            description = "Warm-up time in seconds before each measurement. Default: 2.")
     private int warmUpSeconds;
 
     @Option(
             names = "--rounds",
             converter = WholeNumber.FromOne.class,
             defaultValue = "5",
-            description = "Of both servers in turn, after one to warm up. Default: 5.")
+            description = "Number of rounds after one warm-up round. Default: 5.")
     private int rounds;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws Exception {

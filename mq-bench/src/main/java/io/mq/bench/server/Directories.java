@@ -28,11 +28,11 @@ public final class Directories {
             } catch (FileAlreadyExistsException e) {
                 throw new IOException("%s is a file".formatted(e.getFile()), e);
             } catch (AccessDeniedException e) {
-                throw new IOException("%s may not be created by this user".formatted(e.getFile()), e);
+                throw new IOException("no permission to create %s".formatted(e.getFile()), e);
             }
         }
         if (!Files.isWritable(directory)) {
-            throw new IOException("%s may not be written to by this user".formatted(directory));
+            throw new IOException("no permission to write to %s".formatted(directory));
         }
         return directory.toAbsolutePath();
     }

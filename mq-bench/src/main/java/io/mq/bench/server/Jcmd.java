@@ -29,7 +29,7 @@ record Jcmd(Path executable) {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while jcmd ran", e);
+            throw new IOException("interrupted while running jcmd", e);
         }
     }
 }

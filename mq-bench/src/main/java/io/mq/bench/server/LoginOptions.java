@@ -19,26 +19,26 @@ public final class LoginOptions {
     @Option(
             names = CA,
             paramLabel = "FILE",
-            description = "Use TLS; the authorities that vouch for the server, as PEM.")
+            description = "Use TLS, and trust the CA certificates in this PEM file.")
     private Path authorities;
 
-    @Option(names = USER, paramLabel = "NAME", description = "Who the clients are; over TLS only.")
+    @Option(names = USER, paramLabel = "NAME", description = "The user to authenticate as. Requires TLS.")
     private String user;
 
     @Option(names = PASSWORD_FILE, paramLabel = "FILE", description = "A file with the password of " + USER + ".")
     private Path passwordFile;
 
-    @Option(names = TOKEN_FILE, paramLabel = "FILE", description = "A file with a token, instead of user and password.")
+    @Option(names = TOKEN_FILE, paramLabel = "FILE", description = "Authenticate with the token in this file instead of a user and password.")
     private Path tokenFile;
 
     /** @throws IOException if the combination of options is invalid */
     public Login login() throws IOException {
-        if ((user == null) != (passwordFile == null) || user != null && tokenFile != null) {
-            throw new IOException("give either %s and %s, or %s".formatted(USER, PASSWORD_FILE, TOKEN_FILE));
+        if ((user == null) != (passwordFile == null) || (user != null && tokenFile != null)) {
+            throw new IOException("specify either %s and %s, or %s".formatted(USER, PASSWORD_FILE, TOKEN_FILE));
         }
         Path secret = user == null ? tokenFile : passwordFile;
         if (secret != null && authorities == null) {
-            throw new IOException("%s is missing: passwords and tokens go over TLS only".formatted(CA));
+            throw new IOException("%s is missing: passwords and tokens are sent only over TLS".formatted(CA));
         }
         return new Login(Optional.ofNullable(authorities), Optional.ofNullable(user), Optional.ofNullable(secret));
     }

@@ -26,7 +26,7 @@ public record MetricsPage(String text) {
             HttpResponse<String> answer =
                     login.http().send(login.request(uri).timeout(TIMEOUT).build(), BodyHandlers.ofString());
             if (answer.statusCode() != OK) {
-                throw new IOException("%s answers %d instead of %d".formatted(uri, answer.statusCode(), OK));
+                throw new IOException("%s returned status %d instead of %d".formatted(uri, answer.statusCode(), OK));
             }
             return new MetricsPage(answer.body());
         } catch (InterruptedException e) {

@@ -91,7 +91,7 @@ public final class OwnServer implements Closeable {
             }
             Thread.sleep(POLL_MILLIS);
         }
-        throw new IOException("the server has taken no checkpoint within " + CHECKPOINT_PATIENCE);
+        throw new IOException("the server did not write a checkpoint within " + CHECKPOINT_PATIENCE);
     }
 
     /** Returns the total file size of each subdirectory of the data directory, by name. */

@@ -19,12 +19,13 @@ public final class ServerMixin {
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
-            description = "A running server. Default: one is started, with the default settings, and stopped again.")
+            description = "The gRPC address of a running server. Default: start a temporary server with default"
+                    + " settings.")
     private String address;
 
     @Option(
             names = "--secure",
-            description = "Have the server that is started be one with TLS and sign-in, as `mq secure` makes it.")
+            description = "Enable TLS and authentication on the temporary server, as 'mq secure' does.")
     private boolean isSecured;
 
     @Mixin
@@ -54,12 +55,13 @@ public final class ServerMixin {
         Login given = login.login();
         if (address == null) {
             if (!given.equals(Login.NONE)) {
-                throw new IOException("--ca, --user and --token-file are for a running server; name it by --server");
+                throw new IOException("--ca, --user and --token-file apply only to a running server; specify it with --server");
             }
             return start(isSecured, Map.of());
         }
         if (isSecured) {
-            throw new IOException("--secure is for a server that the run starts; leave --server out, or give --ca");
+            throw new IOException("--secure applies only to a server that the benchmark starts; omit --server, or use"
+                    + " --ca instead");
         }
         ServerAddress.requireListening(address);
         return new Target(new Endpoint(address, given), Optional.empty(), () -> {});

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "delayed",
         description = {
-            "Messages of 100 B that are scheduled for times all over the next day:",
-            "the heap, the time to count them, and the restart after kill -9."
+            "Measure the cost of 100-byte messages scheduled across the next day.",
+            "Reports heap use, the time to count the messages, and the restart time after kill -9."
         },
         sortOptions = false)
 public final class DelayedCommand extends StateCommand {
@@ -41,7 +41,7 @@ public final class DelayedCommand extends StateCommand {
             names = "--batch",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Messages that share a call and a due time. Default: 100.")
+            description = "Number of messages per call, which share a due time. Default: 100.")
     private int batch = 100;
 
     public DelayedCommand() {

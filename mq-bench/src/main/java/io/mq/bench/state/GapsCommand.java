@@ -18,8 +18,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "queue-state",
         description = {
-            "A queue group that has acknowledged every second message and nacked the others for an hour:",
-            "its state, the heap, checkpoints, and the restart after kill -9."
+            "Measure a queue group that has acknowledged every second message and nacked the rest"
+                    + " with a one-hour delay.",
+            "Reports state size, heap use, checkpoints, and the restart time after kill -9."
         },
         sortOptions = false)
 public final class GapsCommand extends StateCommand {

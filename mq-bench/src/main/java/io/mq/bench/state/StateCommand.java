@@ -42,14 +42,11 @@ abstract class StateCommand implements Callable<Integer> {
             description = "Default: ${DEFAULT-VALUE}.")
     private int messages;
 
-    @Option(names = "--quick", description = "With a twentieth of the messages.")
+    @Option(names = "--quick", description = "Use a twentieth of the messages.")
     private boolean isQuick;
 
     @Mixin
     private OutputMixin output;
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Spec
     private CommandSpec spec;

@@ -31,7 +31,7 @@ public final class SingleMessage {
             int unused = in.readTag();
             in.readMessage(batch, ExtensionRegistryLite.getEmptyRegistry());
         } catch (IOException e) {
-            throw new AssertionError("what was just encoded cannot fail to be read", e);
+            throw new AssertionError("parsing freshly encoded bytes cannot fail", e);
         }
         return batch.build();
     }

@@ -76,7 +76,7 @@ class ClosedLoopTest {
 
         double rate = stream().run(this::isEnough);
 
-        // All but the one that opened the stream and those that were answered after the time.
+        // The rate excludes the response that opened the stream and responses that arrived after the measurement.
         double secondsAtTheMost = (System.nanoTime() - start) / 1e9;
         assertThat(rate).isBetween(ENOUGH / 2 / secondsAtTheMost, Double.MAX_VALUE);
         assertThat(service.ended.get()).isEqualTo(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is measured per message is divided by as many messages as are stored. */
+/** Checks that each benchmark stores as many messages as its per-message result is divided by. */
 class PublishBenchmarkTest {
 
     private final PublishBenchmark benchmark = new PublishBenchmark();

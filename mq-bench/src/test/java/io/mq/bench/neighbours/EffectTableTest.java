@@ -12,7 +12,7 @@ class EffectTableTest {
     private static final List<Effect> EFFECTS =
             List.of(effect(Effect.ALONE, 0, 1), effect("resets", 12_345, 2), effect("deaf-consumers", 100, 1));
 
-    /** A hundred deliveries of one to a hundred times so many milliseconds. */
+    /** Creates a result with 100 deliveries, whose latencies are 1 to 100 times {@code millis}. */
     private static Effect effect(String neighbour, long acts, int millis) {
         Histogram delivered = new Histogram(3);
         for (long i = 1; i <= 100; i++) {

@@ -15,7 +15,7 @@ class NeighbourCommandTest {
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
     private final Counting neighbour = new Counting();
 
-    /** Does one thing, as soon as it begins. */
+    /** A fake neighbour that counts one action when it starts. */
     private static final class Counting implements BadNeighbour {
 
         private long acts;

@@ -23,6 +23,6 @@ class WholeNumberTest {
     void anythingElseIsRefusedWithWhatIsAllowed(String value) {
         assertThatExceptionOfType(TypeConversionException.class)
                 .isThrownBy(() -> new WholeNumber.FromOne().convert(value))
-                .withMessage("'%s' is no whole number from 1 on", value);
+                .withMessage("'%s' is not an integer of at least 1", value);
     }
 }

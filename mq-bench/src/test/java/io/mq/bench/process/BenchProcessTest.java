@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class BenchProcessTest {
 
-    /** Says what it reads and which heap it has, and fails where it is told to. */
+    /** A child process that prints its heap size, echoes its input, and fails on request. */
     static final class Parrot {
 
         public static void main(String[] arguments) throws IOException {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ResidentMemoryTest {
 
-    /** The kernel counts pages per processor, and looks at what they add up to when it tells, but not for the peak. */
+    /**
+     * A tolerance in bytes. The kernel sums its per-CPU page counters when it reports the current size, but not when it
+     * updates the peak.
+     */
     private static final long PAGES_NOT_YET_IN_THE_PEAK = 4 << 20;
 
     @TempDir

@@ -27,7 +27,7 @@ class ServerAddressTest {
 
         assertThatIOException()
                 .isThrownBy(() -> ServerAddress.requireListening(address))
-                .withMessageStartingWith("no server answers at " + address);
+                .withMessageStartingWith("cannot connect to " + address);
     }
 
     @ParameterizedTest
@@ -35,6 +35,6 @@ class ServerAddressTest {
     void whatIsNoAddressIsTold(String address) {
         assertThatIOException()
                 .isThrownBy(() -> ServerAddress.requireListening(address))
-                .withMessageStartingWith("--server " + address + " is no address; give HOST:PORT");
+                .withMessageStartingWith("--server " + address + " is not a valid address; expected HOST:PORT");
     }
 }

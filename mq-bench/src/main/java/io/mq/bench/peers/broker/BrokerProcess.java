@@ -48,7 +48,7 @@ public final class BrokerProcess implements Closeable {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!accepts(port)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new IOException("the broker does not answer on port %d; it printed:%n%s"
+                throw new IOException("the broker is not responding on port %d; it printed:%n%s"
                         .formatted(port, Files.readString(output)));
             }
             sleep();
@@ -81,7 +81,7 @@ public final class BrokerProcess implements Closeable {
             Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while a broker started", e);
+            throw new IOException("interrupted while starting a broker", e);
         }
     }
 

@@ -72,7 +72,7 @@ public final class Leftovers implements Closeable {
         try {
             close();
         } catch (IOException e) {
-            System.err.println("mq bench: something is left behind: " + e.getMessage());
+            System.err.println("mq bench: cleanup failed: " + e.getMessage());
         }
     }
 }

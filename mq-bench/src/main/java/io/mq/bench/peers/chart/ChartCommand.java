@@ -7,20 +7,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** Draws an SVG chart from saved benchmark results. */
 @Command(
         name = "chart",
         description = {
-            "Reads what 'mq bench peers --json' has printed and writes a chart of it as SVG:",
+            "Convert the output of 'mq bench peers --json' to an SVG chart:",
             "mq bench chart < peers.jsonl > peers.svg"
         },
         sortOptions = false)
 public final class ChartCommand implements Callable<Integer> {
-
-    @Option(names = "--help", usageHelp = true, description = "Show this and exit.")
-    private boolean isHelpWanted;
 
     @Override
     public Integer call() throws IOException {

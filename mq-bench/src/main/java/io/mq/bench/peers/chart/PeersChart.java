@@ -31,7 +31,7 @@ public final class PeersChart {
                     .computeIfAbsent(result.workload(), absent -> new LinkedHashMap<>())
                     .put(result.broker(), result);
             if (other != null) {
-                throw new IOException("there are two results of %s for %s; give those of one run of mq bench peers"
+                throw new IOException("there are two results of %s for %s; pass the output of a single run of mq bench peers"
                         .formatted(result.broker(), result.workload()));
             }
             durabilities.put(result.broker(), result.durability());

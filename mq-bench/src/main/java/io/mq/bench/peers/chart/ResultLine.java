@@ -40,7 +40,7 @@ record ResultLine(
             }
         }
         if (results.isEmpty()) {
-            throw new IOException("there are no results; give the output of mq bench peers --json");
+            throw new IOException("there are no results; pass the output of mq bench peers --json");
         }
         return results;
     }
@@ -50,7 +50,7 @@ record ResultLine(
             return of(object(line));
         } catch (JsonParseException e) {
             throw new IOException(
-                    "line %d is no result: %s; give the output of mq bench peers --json"
+                    "line %d is not a valid result: %s; pass the output of mq bench peers --json"
                             .formatted(number, e.getMessage()),
                     e);
         }
@@ -65,13 +65,13 @@ record ResultLine(
         } catch (JsonSyntaxException e) {
             // Reported below with the same message as JSON that is not an object.
         }
-        throw new JsonParseException("it is no JSON object");
+        throw new JsonParseException("expected a JSON object");
     }
 
     private static ResultLine of(JsonObject json) {
         String label = text(json, "workload");
         Workload workload = Workload.find(label)
-                .orElseThrow(() -> new JsonParseException("there is no workload '%s'".formatted(label)));
+                .orElseThrow(() -> new JsonParseException("unknown workload '%s'".formatted(label)));
         return new ResultLine(
                 workload,
                 text(json, "broker"),

@@ -45,10 +45,10 @@ final class KafkaBrokerClient implements QueueClient {
         try (Admin admin = Admin.create(properties(Map.of()))) {
             call.apply(admin).get();
         } catch (ExecutionException e) {
-            throw new IOException("Kafka did not %s: %s".formatted(what, e.getCause()), e);
+            throw new IOException("Kafka failed to %s: %s".formatted(what, e.getCause()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while Kafka was to " + what, e);
+            throw new IOException("interrupted while waiting for Kafka to " + what, e);
         }
     }
 
@@ -71,7 +71,7 @@ final class KafkaBrokerClient implements QueueClient {
         AlterConfigOp oldest =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
         administer(
-                "set where the group begins",
+                "set the group's start offset",
                 admin -> admin.incrementalAlterConfigs(
                                 Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(oldest)))
                         .all());

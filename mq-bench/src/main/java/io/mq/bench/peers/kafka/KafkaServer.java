@@ -88,10 +88,10 @@ final class KafkaServer {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (ExecutionException e) {
-            throw new IOException("Kafka does not tell which nodes it has: " + e.getCause(), e);
+            throw new IOException("cannot list Kafka's nodes: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while Kafka started", e);
+            throw new IOException("interrupted while starting Kafka", e);
         }
     }
 }

@@ -44,6 +44,6 @@ final class MqCluster {
 
     private static IOException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
-        return new IOException("interrupted while a cluster started", cause);
+        return new IOException("interrupted while starting a cluster", cause);
     }
 }

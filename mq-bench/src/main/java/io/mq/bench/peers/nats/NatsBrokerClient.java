@@ -55,7 +55,7 @@ final class NatsBrokerClient implements BrokerClient {
         try {
             connection.jetStreamManagement().addStream(stream);
         } catch (JetStreamApiException e) {
-            throw new IOException("NATS did not create the stream: " + e, e);
+            throw new IOException("cannot create the NATS stream: " + e, e);
         }
     }
 

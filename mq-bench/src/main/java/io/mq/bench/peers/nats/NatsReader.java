@@ -26,7 +26,7 @@ final class NatsReader implements Closeable {
                     .jetStream()
                     .subscribe(subject, dispatcher, message -> deliveries.delivered(message.getData()), false, ordered);
         } catch (JetStreamApiException e) {
-            throw new IOException("NATS did not subscribe: " + e, e);
+            throw new IOException("cannot subscribe to NATS: " + e, e);
         }
         return new NatsReader(connection);
     }

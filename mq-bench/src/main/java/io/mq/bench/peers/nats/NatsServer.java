@@ -85,7 +85,7 @@ final class NatsServer {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while NATS started", e);
+            throw new IOException("interrupted while starting NATS", e);
         }
     }
 
@@ -110,6 +110,6 @@ final class NatsServer {
                 "--cluster",
                 node.route(),
                 "--routes",
-                all.stream().filter(other -> other != node).map(Node::route).collect(Collectors.joining(",")));
+                all.stream().filter(other -> !other.equals(node)).map(Node::route).collect(Collectors.joining(",")));
     }
 }

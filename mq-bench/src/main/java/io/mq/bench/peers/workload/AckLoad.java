@@ -41,6 +41,7 @@ final class AckLoad implements Load {
     }
 
     @Override
+    @SuppressWarnings("try") // The workers run in the background until they are closed.
     public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
         long messages = effort.storedMessages(BYTES);
         ConsumeLoad.store(client, topic, PublishMode.JOBS, messages, BYTES);

@@ -46,6 +46,7 @@ final class ConsumeLoad implements Load {
     }
 
     /** Reads the whole topic repeatedly for at least {@code nanosMin}, and returns the messages per second. */
+    @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     private static double passes(BrokerClient client, String topic, long messages, long nanosMin)
             throws IOException, InterruptedException {
         long nanos = 0;

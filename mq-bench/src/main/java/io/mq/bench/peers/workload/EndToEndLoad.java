@@ -38,6 +38,7 @@ class EndToEndLoad implements Load {
     }
 
     @Override
+    @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
         long warmUp = messages(effort.warmUp());
         long measured = messages(effort.measured());

@@ -9,7 +9,7 @@ import java.util.List;
 interface Load {
 
     /** The timeout for every wait. It exceeds any stall of a slow disk, so reaching it means a failure. */
-    Duration PATIENCE = Duration.ofSeconds(120);
+    Duration PATIENCE = Duration.ofMinutes(2);
 
     Measure measure();
 

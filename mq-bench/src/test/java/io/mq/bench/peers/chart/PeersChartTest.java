@@ -162,11 +162,11 @@ class PeersChartTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "median mq kafka | it is no JSON object",
-                "{\"workload\": | it is no JSON object",
+                "median mq kafka | expected a JSON object",
+                "{\"workload\": | expected a JSON object",
                 "{\"workload\": \"publish-100B\", \"broker\": \"mq\", \"nodes\": \"some\", \"durability\": \"d\", \"unit\": \"u\", \"value\": 1} | 'nodes' is \"some\" and should be a whole number",
                 "{\"broker\": \"mq\"} | 'workload' is missing",
-                "{\"workload\": \"produce\"} | there is no workload 'produce'",
+                "{\"workload\": \"produce\"} | unknown workload 'produce'",
                 "{\"workload\": \"publish-100B\", \"broker\": \"mq\", \"durability\": \"d\", \"unit\": \"u\", \"value\": 0} | 'value' is 0 and should be a number above 0",
                 "{\"workload\": \"publish-100B\", \"broker\": \"mq\", \"durability\": \"d\", \"unit\": \"u\", \"value\": \"many\"} | 'value' is \"many\" and should be a number above 0"
             })
@@ -175,14 +175,14 @@ class PeersChartTest {
 
         assertThatIOException()
                 .isThrownBy(() -> PeersChart.of(lines))
-                .withMessage("line 3 is no result: %s; give the output of mq bench peers --json", problem);
+                .withMessage("line 3 is not a valid result: %s; pass the output of mq bench peers --json", problem);
     }
 
     @Test
     void noResultsAndTwoRunsAreNoChart() {
         assertThatIOException()
                 .isThrownBy(() -> PeersChart.of(List.of("")))
-                .withMessage("there are no results; give the output of mq bench peers --json");
+                .withMessage("there are no results; pass the output of mq bench peers --json");
         assertThatIOException()
                 .isThrownBy(() -> PeersChart.of(List.of(line("publish-100B", "mq", 1), line("publish-100B", "mq", 2))))
                 .withMessageContaining("two results of mq for publish-100B");

@@ -61,10 +61,10 @@ class KafkaSettingsTest {
         "linger.ms, ten, linger.ms",
         "acks, 5, acks",
         "acks, 1, idempotent",
-        "bootstrap.servers, elsewhere:9092, 'bootstrap.servers' is the run's own"
+        "bootstrap.servers, elsewhere:9092, 'bootstrap.servers' is set by the benchmark and cannot be overridden"
     })
     void whatKafkaWouldNotTakeIsNamed(String key, String value, String problem) {
-        // That acks=1 goes without idempotence has to be asked for, where the latter is asked for.
+        // Kafka rejects acks=1 only if idempotence is enabled explicitly.
         Map<String, String> tuned =
                 key.equals("acks") ? Map.of(key, value, "enable.idempotence", "true") : Map.of(key, value);
 
