@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive, unpacked where a user might, and the Java client's repository against a node from it. */
+/** Tests the unpacked archive, and runs the Java client from its Maven repository against the archive's server. */
 class ArchiveIT {
     @TempDir
     private static Path home;
@@ -71,7 +71,7 @@ class ArchiveIT {
 
     @Test
     void secondCommandLoadsItsClassesFromTheArchiveThatTheFirstHasOrdered() throws IOException {
-        // Java 17 archives no classes of jars that have a blank in their path.
+        // Java 17 omits jars from the CDS archive if their path contains a space.
         shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
         await().atMost(Shell.PATIENCE)
                 .until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The Debian package in a folder, {@code $DPKG_ROOT}, that stands for a machine's root. Its scripts run for real, but
- * the programs by which they would change this machine only print their calls.
+ * Installs the Debian package in a fake root directory, {@code $DPKG_ROOT}. The real maintainer scripts run, but the
+ * programs that would change this machine are replaced by stubs that print their arguments.
  */
 final class DebianRoot {
     private final Shell shell;
@@ -19,7 +19,7 @@ final class DebianRoot {
         this.shell = shell;
     }
 
-    /** With the package's scripts alone. Skips the test where no Debian package can be built. */
+    /** Prepares a root with only the maintainer scripts. Skips the test if dpkg-deb is not installed. */
     static DebianRoot prepare(Shell shell, Path root) throws IOException {
         assumeTrue(shell.attempt("command -v dpkg-deb").status() == 0, "dpkg-deb is not installed");
         shell.export("DPKG_ROOT", Files.createDirectories(root));
@@ -37,7 +37,7 @@ final class DebianRoot {
         script("postinst configure");
     }
 
-    /** What a script prints and calls. */
+    /** Runs a maintainer script, and returns its output together with its calls to the stubs. */
     String script(String call) throws IOException {
         return shell.run("DEBIAN/" + call + " 3>&1");
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the Debian package does to a machine when it comes and goes. */
+/** Tests the Debian maintainer scripts for installation, upgrade and removal. */
 class DebianScriptsIT {
     private Shell shell;
     private Path root;

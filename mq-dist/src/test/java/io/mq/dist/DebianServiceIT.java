@@ -16,9 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The service of the Debian package. It is secured and a cluster's node, because such a one has the most metrics. */
+/** Tests the Debian service. It runs as a secured cluster node, because that setup exposes the most metrics. */
 class DebianServiceIT {
-    /** A node tells this of its followers, and this one has none. */
+    /** A leader reports this metric for each follower. The test adds it because its node has no followers. */
     private static final String OF_FOLLOWERS = "mq_shard_lag_entries{node=\"n2\",shard=\"0\"} 0\n";
 
     private Shell shell;
@@ -39,7 +39,7 @@ class DebianServiceIT {
         secure();
         try (Job service = debian.startService()) {
             service.awaitGreeting();
-            // This succeeds once the node leads, and from then on it has queues.
+            // The upgrade succeeds once the node is the leader, and enables queue groups.
             await().atMost(Shell.PATIENCE)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> shell.run("admin cluster upgrade --yes"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scripts, with a Java, a Maven and an apt-get that print how they were called. */
+/** Tests the launcher scripts with stubs for java, mvn and apt-get that print their arguments. */
 class LauncherIT {
     @TempDir
     private Path home;
@@ -95,7 +95,7 @@ class LauncherIT {
         assertThat(shell.attempt("./mq server").errors()).isEmpty();
     }
 
-    /** Maven notes its calls and passes three tests in each, unless its arguments contain {@code $FAIL}. */
+    /** The Maven stub records each call and reports three passed tests, unless its arguments contain {@code $FAIL}. */
     private void prepareTestRun() throws IOException {
         shell.define("id", "echo 0");
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");

@@ -17,11 +17,11 @@ record Metrics(String text) {
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:mq|jvm|process)_\\w+)(\\{[^}]*}|)");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
 
-    /** Labels stand in {@code by (a, b)}, {@code label_values(…, a)}, a legend's braces and {@code $labels.a}. */
+    /** Matches labels in {@code by (a, b)}, {@code label_values(…, a)}, a legend's braces and {@code $labels.a}. */
     private static final Pattern LABELS =
             Pattern.compile("(?:\\b(?:by|on) \\(|^label_values\\(.*, |\\{\\{|\\$labels\\.)(\\w+(?:, \\w+)*)");
 
-    /** The selectors of a query that match no series, and the labels that it uses and none of its series has. */
+    /** Returns the query's selectors that match no series, and its labels that no selected series has. */
     List<String> missingFor(Query query) {
         List<String> missing = new ArrayList<>();
         List<String> selected = new ArrayList<>();
@@ -45,7 +45,7 @@ record Metrics(String text) {
         return missing;
     }
 
-    /** @param values with bars between them, of which each has to occur; or a variable, for any */
+    /** @param values pipe-separated values that must all occur, or a variable, which matches any value */
     private static boolean has(List<String> series, String label, String values) {
         Set<String> found = series.stream()
                 .flatMap(line -> MATCHER.matcher(line).results())

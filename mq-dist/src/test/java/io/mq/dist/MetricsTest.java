@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The check of dashboard and alerts is able to fail. */
+/** Verifies that the check of the dashboard and alerts detects missing metrics and labels. */
 class MetricsTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * What a panel, a variable or an alert asks Prometheus.
+ * The Prometheus query of a dashboard panel, a dashboard variable or an alert.
  *
  * @param texts its legend or annotations, which name labels of the result
  */
 record Query(String expression, String texts) {
-    /** @param file a dashboard or rules; JSON is YAML, too */
+    /** @param file a dashboard or an alert rules file; the YAML parser also reads JSON */
     static List<Query> allIn(Path file) throws IOException {
         return below(new Yaml().load(Files.readString(file))).toList();
     }

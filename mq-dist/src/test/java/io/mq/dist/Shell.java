@@ -17,13 +17,13 @@ final class Shell {
     static final String VERSION = System.getProperty("dist.version");
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
 
-    /** A node's start on a machine that is busy with much else takes a third of this. */
+    /** The timeout for commands. It is three times a node's startup time on a heavily loaded machine. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final Path home;
     private final Map<String, String> environment = new HashMap<>(System.getenv());
 
-    /** How a command has ended. */
+    /** The exit status and output of a finished command. */
     record Outcome(int status, String output, String errors) {}
 
     /** A command that may still run. Closing kills it. */
@@ -56,7 +56,7 @@ final class Shell {
         export("PATH", Files.createDirectories(home.resolve("bin")) + ":" + System.getenv("PATH"));
         export("DIST", CHECKOUT.resolve("target/dist"));
         export("VERSION", VERSION);
-        // Without a cache, nothing is left running in the background.
+        // Disable the cache, so that the launcher does not build a class archive in the background.
         export("XDG_CACHE_HOME", "/dev/null");
     }
 
@@ -64,7 +64,7 @@ final class Shell {
         environment.put(name, value.toString());
     }
 
-    /** Puts a script on the path, before the machine's programs. */
+    /** Adds a stub script to PATH, ahead of the installed programs. */
     void define(String program, String script) throws IOException {
         Path file = Files.writeString(home.resolve("bin").resolve(program), "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
@@ -74,7 +74,7 @@ final class Shell {
         Path files = Files.createTempDirectory(home, ".job");
         Path output = files.resolve("output");
         Path errors = files.resolve("errors");
-        // As an argument, the script would be encoded by the locale of whoever runs the tests.
+        // Pass the script as a file, because the encoding of an argument depends on the test runner's locale.
         ProcessBuilder builder = new ProcessBuilder(
                         "sh",
                         "-e",
@@ -94,14 +94,14 @@ final class Shell {
         }
     }
 
-    /** The output of commands that have to succeed. */
+    /** Runs a script, asserts that it succeeds, and returns its standard output. */
     String run(String script) throws IOException {
         Outcome outcome = attempt(script);
         assertThat(outcome.status()).as("%s%n%s", script, outcome).isZero();
         return outcome.output();
     }
 
-    /** The errors of a command that has to fail. */
+    /** Runs a script, asserts that it fails, and returns its standard error. */
     String refusal(String script) throws IOException {
         Outcome outcome = attempt(script);
         assertThat(outcome.status()).as("%s%n%s", script, outcome).isNotZero();
