@@ -530,7 +530,7 @@ public abstract class RequestsContract {
 
         assertStatus(200, get(TOPIC, 200).with(offer));
         assertStatus(404, row("DELETE", "/api/v1/groups/nobody", "", 404).with(offer));
-        assertAnswered(post(MESSAGES, "Hi", 400, "Upgrade is not taken together with a body")
+        assertAnswered(post(MESSAGES, "Hi", 400, "Upgrade is not supported together with a body")
                 .with(offer));
     }
 

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bytes in memory, in blocks that are never copied to grow. */
+/** An in-memory output stream that grows by adding blocks instead of copying. */
 public class Chunks extends OutputStream {
 
     private static final int BLOCK_BYTES_MIN = 512;
@@ -39,7 +39,7 @@ public class Chunks extends OutputStream {
         }
     }
 
-    /** Hands the content over, each block from the start of its array, and is empty afterwards. */
+    /** Returns the content and empties this stream. Each block starts at index 0 of its array. */
     public List<ByteBuffer> take() {
         List<ByteBuffer> content = blocks.stream().map(ByteBuffer::flip).toList();
         blocks.clear();

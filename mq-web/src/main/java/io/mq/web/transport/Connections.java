@@ -1,20 +1,22 @@
 package io.mq.web.transport;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.glassfish.grizzly.Buffer;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.ConnectionProbe;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+import org.glassfish.grizzly.http.util.MimeHeaders;
+import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
- * Limits the number of HTTP connections, and the memory of request heads that are still arriving on them.
+ * Limits the number of HTTP connections, and their memory for incomplete request headers and unread responses.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 @SuppressWarnings("rawtypes") // Grizzly's probes take raw connections.
 final class Connections extends ConnectionProbe.Adapter {
@@ -22,16 +24,26 @@ final class Connections extends ConnectionProbe.Adapter {
     /** An idle connection keeps a few KiB, and a few more with TLS. */
     private static final int HEAP_BYTES_PER_CONNECTION = 64 << 10;
 
-    /** So many connections beyond the limit are told why they are refused. Further ones are closed at once. */
+    /** This many connections beyond the limit get an error response. Further ones are closed at once. */
     private static final int REFUSED_MAX = 256;
 
     /** Bounds what a request holds before it is charged. The default is the socket's whole receive buffer. */
     private static final int READ_BYTES = 32 << 10;
 
-    /** A head up to this size is part of what any connection may keep. */
+    /** A request line and headers up to this size are covered by the connection's own allowance. */
     static final int SMALL_HEAD_BYTES = 8 << 10;
 
-    private record Client(boolean isRefused, AtomicLong unparsedBytes) {}
+    /** The memory that Grizzly uses for an HTTP/2 stream with small headers. */
+    private static final int STREAM_BYTES = 4 << 10;
+
+    /** The allowance for frames of cancelled HTTP/2 streams, which stay queued after their charge is released. */
+    private static final int CANCELLED_BYTES_MAX = 2 << 20;
+
+    /** The headers of this many responses fit in {@link #HEAP_BYTES_PER_CONNECTION}. */
+    private static final int UNREAD_RESPONSES_MAX = 32;
+
+    /** @param unreadResponses the number of consecutive HTTP/1 requests that found the write queue not empty */
+    private record Client(boolean isRefused, AtomicLong unparsedBytes, AtomicInteger unreadResponses) {}
 
     private final Map<Connection, Client> open = new ConcurrentHashMap<>();
     private final AtomicLong unparsedBytes = new AtomicLong();
@@ -49,21 +61,51 @@ final class Connections extends ConnectionProbe.Adapter {
             return;
         }
         connection.setReadBufferSize(READ_BYTES);
-        open.put(connection, new Client(open.size() >= connectionsMax, new AtomicLong()));
+        open.put(connection, new Client(open.size() >= connectionsMax, new AtomicLong(), new AtomicInteger()));
     }
 
-    /** Empty unless the connection came beyond the limit. */
+    /** Returns the error for a connection that was accepted beyond the limit. */
     Optional<BrokerException> refusal(Connection connection) {
         Client client = open.get(connection);
         if (client == null || !client.isRefused()) {
             return Optional.empty();
         }
-        return Optional.of(BrokerException.of(
-                        Reason.BROKER_BUSY,
-                        "%d HTTP connections are open at this node, which is the limit 'http-connections'; reuse or close connections, or raise the heap (-Xmx)"
-                                .formatted(connectionsMax),
-                        Map.of("limit", "http-connections", "max", Long.toString(connectionsMax)))
-                .retryAfter(Duration.ofSeconds(1)));
+        return Optional.of(HttpLimit.CONNECTIONS.refusal(connectionsMax));
+    }
+
+    /**
+     * Returns whether the client keeps sending requests without reading the responses. Only bodies are charged to the
+     * memory budget, so responses without a body need this limit. Must be called once per request.
+     *
+     * @param chargedBytes the size of all unsent response bodies of this node
+     */
+    boolean hasUnreadResponses(Connection connection, HttpRequestPacket request, long chargedBytes) {
+        int queuedBytes = ((NIOConnection) connection).getAsyncWriteQueue().spaceInBytes();
+        if (isHttp2(connection, request)) {
+            return queuedBytes > CANCELLED_BYTES_MAX + 2 * chargedBytes;
+        }
+        // Count responses instead of bytes: Grizzly reports a body as sent before it subtracts it from the queue size.
+        Client client = open.get(connection);
+        return client != null
+                && client.unreadResponses().updateAndGet(count -> queuedBytes == 0 ? 0 : count + 1) > UNREAD_RESPONSES_MAX;
+    }
+
+    /** Returns the memory of a request that the connection limit does not cover: large headers, or an HTTP/2 stream. */
+    static long headBytes(Connection connection, HttpRequestPacket request) {
+        long bytes = (long) request.getRequestURIRef().getRequestURIBC().getLength()
+                + request.getQueryStringDC().getLength();
+        MimeHeaders headers = request.getHeaders();
+        for (int i = 0; i < headers.size(); i++) {
+            bytes += headers.getName(i).getLength() + headers.getValue(i).getLength();
+        }
+        if (bytes > SMALL_HEAD_BYTES) {
+            return bytes;
+        }
+        return isHttp2(connection, request) ? STREAM_BYTES : 0;
+    }
+
+    private static boolean isHttp2(Connection connection, HttpRequestPacket request) {
+        return request.getProcessingState().getHttpContext().getCloseable() != connection;
     }
 
     @Override
@@ -76,7 +118,7 @@ final class Connections extends ConnectionProbe.Adapter {
         }
     }
 
-    /** What the connection has read so far has become part of a request. */
+    /** Records that all bytes read from the connection have been parsed. */
     void parsed(Connection connection) {
         Client client = open.get(connection);
         if (client != null) {
@@ -90,7 +132,7 @@ final class Connections extends ConnectionProbe.Adapter {
     }
 
     void check() {
-        // A read that coincides with a close adds to the total what nobody subtracts.
+        // Recompute the total, because a read that races with a close adds bytes that are never subtracted.
         unparsedBytes.set(open.values().stream()
                 .mapToLong(client -> client.unparsedBytes().get())
                 .sum());

@@ -13,16 +13,16 @@ import org.glassfish.grizzly.Closeable;
 import org.glassfish.grizzly.Connection;
 
 /**
- * One request and its response, from the request's first byte until the socket has taken the response's last.
+ * One request and its response, from the first byte received until the last byte is written to the socket.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Exchange {
 
-    /** Of the servlet request. */
+    /** The name of the servlet request attribute that holds the exchange. */
     public static final String ATTRIBUTE = Exchange.class.getName();
 
-    /** What the servlet container and JAX-RS keep for an open request, rounded up. */
+    /** The memory that the servlet container and JAX-RS use for an open request, rounded up. */
     private static final int CONTEXT_BYTES = 64 << 10;
 
     private static final CompletableFuture<Void> SENT = CompletableFuture.completedFuture(null);
@@ -40,7 +40,7 @@ public final class Exchange {
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
 
-    /** Guarded by {@code this}, as are the fields below. Written, and not yet taken by the socket. */
+    /** The response bytes that are queued for the socket. Guarded by {@code this}, as are the fields below. */
     private long unsentBytes;
 
     private CompletableFuture<Void> sent = SENT;
@@ -61,7 +61,7 @@ public final class Exchange {
         if (request.getAttribute(ATTRIBUTE) instanceof Exchange exchange) {
             return exchange;
         }
-        throw BrokerException.shuttingDown("ask another, or this one after its restart");
+        throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
     }
 
     /** The HTTP server's worker threads, on which all REST code runs. */
@@ -69,7 +69,7 @@ public final class Exchange {
         return all.executor();
     }
 
-    /** Why the request must be answered with an error; its body was discarded then. */
+    /** Returns the error with which the request must be rejected, if any. The body of such a request is discarded. */
     public Optional<BrokerException> refusal() {
         return Optional.ofNullable(refusal);
     }
@@ -82,12 +82,12 @@ public final class Exchange {
         return request;
     }
 
-    /** Is released when the exchange ends. */
+    /** Returns the charge for the response, which is released when the exchange ends. */
     public HttpMemory.Charge responseMemory() {
         return response;
     }
 
-    /** Completes on a worker thread when {@link #responseMemory} holds so many bytes, or fails with BROKER_BUSY. */
+    /** Completes on a worker thread when {@link #responseMemory} holds this many bytes, or fails with BROKER_BUSY. */
     public CompletableFuture<Void> awaitResponseMemory(long bytes) {
         return response.await(bytes, CONTEXT_BYTES, executor());
     }
@@ -124,12 +124,12 @@ public final class Exchange {
         }
     }
 
-    /** Has the client disconnected as soon as it takes nothing for so long. */
+    /** Sets how long the client may read nothing before it is disconnected. */
     public void setIdleMax(Duration idleMax) {
         pace.setIdleMax(idleMax);
     }
 
-    /** @param isReceiving whether the next step is the client's, which has more of the body to send */
+    /** @param isReceiving whether the node is waiting for more of the request body */
     void setReceiving(boolean isReceiving) {
         this.isReceiving = isReceiving;
     }
@@ -201,7 +201,7 @@ public final class Exchange {
     }
 
     /**
-     * Closes the connection without sending what is queued, so that the client cannot take a part for the whole. With HTTP/2 this ends
+     * Closes the connection without sending what is queued, so that the client sees that the response is incomplete. With HTTP/2 this ends
      * its other streams too: Grizzly has no public way to reset one.
      */
     public void abort() {

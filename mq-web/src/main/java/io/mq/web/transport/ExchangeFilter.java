@@ -40,13 +40,11 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.http.util.Header;
 import org.glassfish.grizzly.http.util.HttpStatus;
-import org.glassfish.grizzly.http.util.MimeHeaders;
-import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
  * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking. A
- * request goes up only when its whole body is in memory, so no read waits. Every write is queued at once, so no write
- * waits; its {@link Exchange} charges the queued bytes and disconnects a client that does not take them.
+ * request reaches the container only when its whole body is in memory, so no read waits. Every write is queued at once, so no write
+ * waits; its {@link Exchange} charges the queued bytes and disconnects a client that does not read them.
  */
 public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
@@ -54,7 +52,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     @FunctionalInterface
     public interface SignIn {
 
-        /** Completes at once or on the executor, and fails with the refusal. */
+        /** The future completes immediately or on the executor. It fails if the credentials are rejected. */
         CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
     }
 
@@ -66,13 +64,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private static final Attribute<Exchange> LATEST =
             Grizzly.DEFAULT_ATTRIBUTE_BUILDER.createAttribute(Exchange.ATTRIBUTE);
 
-    /** Names and numbers around a message, in JSON. */
+    /** The allowance for the JSON that surrounds a message. */
     private static final long BODY_OVERHEAD_BYTES = 1 << 20;
-
-    /** What Grizzly keeps for an HTTP/2 stream with a small head. */
-    private static final int STREAM_BYTES = 4 << 10;
-
-    private static final int CANCELLED_BYTES_MAX = 2 << 20;
 
     private final Transport transport;
     private final Exchanges exchanges;
@@ -92,12 +85,12 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
-        // Base64 makes four bytes of three.
+        // Base64 encodes three bytes as four.
         this.bodyBytesMax = configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + BODY_OVERHEAD_BYTES;
     }
 
     /**
-     * Takes the place of the file cache, which mq does not use. Inserting a filter instead would break the connections that
+     * Installs this filter in place of Grizzly's file cache, which mq does not use. Inserting a filter instead would break the connections that
      * are open already, because each keeps state by filter index.
      */
     public static ExchangeFilter putInto(
@@ -111,13 +104,14 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * An HTTP/2 connection has its own copy of the chain, which lacks this filter if the connection is older. The probe puts
-     * it there at the connection's next request. That request has passed the filter's place, so it may have no body to come.
+     * Returns a probe that adds this filter to HTTP/2 connections that were opened before it was installed, since each has
+     * its own copy of the filter chain. The request that triggers the probe has bypassed the filter, so it is rejected
+     * if its body is incomplete.
      */
     public HttpServerProbe adoptingOlderConnections() {
         return new HttpServerProbe.Adapter() {
             @Override
-            @SuppressWarnings("rawtypes") // So is the probe.
+            @SuppressWarnings("rawtypes") // Grizzly's probes take raw connections.
             public void onRequestReceiveEvent(HttpServerFilter server, Connection connection, Request request) {
                 HttpRequestPacket packet = request.getRequest();
                 if (exchangeOf(packet) != null) {
@@ -142,13 +136,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         };
     }
 
-    /** Lets one {@link Pace#TICK} pass. */
+    /** Disconnects stalled clients. Called once per {@link Pace#TICK}. */
     public synchronized void check() {
         exchanges.check();
         connections.check();
     }
 
-    /** Gives the place back, because an application that has stopped cannot load classes. */
+    /** Restores the file cache filter, because an application that has stopped cannot load classes. */
     @Override
     public void close() {
         timer.shutdown();
@@ -195,7 +189,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 // A client that sends requests without reading responses would otherwise have them all queued.
                 return suspend(filters, before.whenSent(), filters::resume);
             }
-            if (hasUnreadHeads(filters.getConnection(), request)) {
+            if (connections.hasUnreadResponses(filters.getConnection(), request, exchanges.responses().usedBytes())) {
                 filters.getConnection().terminateSilently();
                 return filters.getStopAction();
             }
@@ -210,29 +204,6 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 : filters.getInvokeAction();
     }
 
-    /** Only bodies are charged, so a client that reads nothing could queue responses without a body for ever. */
-    private boolean hasUnreadHeads(Connection<?> connection, HttpRequestPacket request) {
-        int queuedBytes = ((NIOConnection) connection).getAsyncWriteQueue().spaceInBytes();
-        // Frames of a cancelled stream may still be queued after its charge has ended.
-        int allowedBytes = isStream(connection, request) ? CANCELLED_BYTES_MAX : HttpMemory.TINY_BYTES;
-        return queuedBytes > allowedBytes + 2 * exchanges.responses().usedBytes();
-    }
-
-    private static boolean isStream(Connection<?> connection, HttpRequestPacket request) {
-        return request.getProcessingState().getHttpContext().getCloseable() != connection;
-    }
-
-    /** What the limit on connections does not cover: large heads, and the many requests of an HTTP/2 connection. */
-    private static long headBytes(HttpRequestPacket request, boolean isStream) {
-        long bytes = (long) request.getRequestURIRef().getRequestURIBC().getLength()
-                + request.getQueryStringDC().getLength();
-        MimeHeaders headers = request.getHeaders();
-        for (int i = 0; i < headers.size(); i++) {
-            bytes += headers.getName(i).getLength() + headers.getValue(i).getLength();
-        }
-        return bytes > Connections.SMALL_HEAD_BYTES ? bytes : isStream ? STREAM_BYTES : 0;
-    }
-
     private Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
         HttpContext blocking = request.getProcessingState().getHttpContext();
         HttpContext context = HttpContext.newInstance(
@@ -245,20 +216,19 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             exchange.refuse(refusal);
             request.getResponse().setHeader(Header.Connection, "close");
         });
-        if (!exchange.tryHoldHead(headBytes(request, isStream(filters.getConnection(), request)))) {
-            // Answered at once, because waiting for the body would keep the head in memory. Grizzly would also wait for
-            // the body
-            // before it closes the connection, unless it is marked as broken.
+        if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
+            // Respond immediately, because waiting for the body would keep the headers in memory. Unless the content
+            // is marked as broken, Grizzly also waits for the body before it closes the connection.
             request.setContentBroken(true);
             request.getResponse().setHeader(Header.Connection, "close");
         } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
-            // Grizzly takes all that follows on the connection for the body, which therefore never ends.
+            // Grizzly treats the rest of the connection as the body, which therefore never ends.
             if (request.isIgnoreContentModifiers()
                     && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
-                exchange.refuse(Field.invalid("Upgrade", "is not taken together with a body; leave it out"));
+                exchange.refuse(Field.invalid("Upgrade", "is not supported together with a body; leave it out"));
             }
         } else if (first.isLast() && !HttpContent.isBroken(first)) {
-            // A single read is smaller than any limit of a body.
+            // A single read is smaller than any body size limit.
             exchange.requestMemory()
                     .resize((long) Upload.COPIES * first.getContent().remaining());
         } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
@@ -273,7 +243,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return exchange;
     }
 
-    /** After a key rotation, all requests with a JWT wait for the new keys: more than there are threads. */
+    /** Authenticates without blocking, because after a key rotation every request with a JWT waits for the new keys. */
     private CompletableFuture<Void> signInByToken(HttpRequestPacket request, Exchange exchange) {
         String authorization = request.getHeader(Header.Authorization);
         if (authorization == null || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
@@ -317,7 +287,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return ready.isDone() ? readOn : suspend(filters, ready, () -> filters.resume(readOn));
     }
 
-    /** Nothing is read meanwhile, which TCP tells the client. */
+    /** Stops reading until the future completes, so that TCP flow control slows the client. */
     private NextAction suspend(FilterChainContext filters, CompletableFuture<Void> until, Runnable resume) {
         NextAction suspended = filters.getSuspendAction();
         filters.suspend();

@@ -18,9 +18,9 @@ import org.glassfish.grizzly.Closeable;
 import org.glassfish.grizzly.Connection;
 
 /**
- * The open {@link Exchange}s of a node, and what they share.
+ * The open {@link Exchange}s of a node, and the limits that they share.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Exchanges {
 
@@ -89,12 +89,7 @@ final class Exchanges {
     /** @throws BrokerException {@link Reason#BROKER_BUSY} */
     void beginLongPoll() {
         if (!longPolls.tryAcquire()) {
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY,
-                            "%d REST requests wait for messages at this node, which is the limit 'http-long-polls'; try again later, consume over gRPC, or raise the heap (-Xmx)"
-                                    .formatted(longPollsMax),
-                            Map.of("limit", "http-long-polls", "max", Integer.toString(longPollsMax)))
-                    .retryAfter(Duration.ofSeconds(1));
+            throw HttpLimit.LONG_POLLS.refusal(longPollsMax);
         }
     }
 
@@ -111,12 +106,7 @@ final class Exchanges {
         long limit = bytes > Connections.SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
         if (headBytes.addAndGet(bytes) > limit) {
             headBytes.addAndGet(-bytes);
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY,
-                            "the URLs and headers of open requests use up to %d bytes at this node, which is the limit 'http-headers'; try again later, or raise the heap (-Xmx)"
-                                    .formatted(headBytesMax),
-                            Map.of("limit", "http-headers", "max", Long.toString(headBytesMax)))
-                    .retryAfter(Duration.ofSeconds(1));
+            throw HttpLimit.HEADERS.refusal(headBytesMax);
         }
     }
 

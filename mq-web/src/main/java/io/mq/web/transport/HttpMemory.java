@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * One share of the memory budget as HTTP uses it. Large bodies wait in order of arrival and leave an eighth of the share
  * free. Small ones bypass that queue, so that clients with large messages do not delay the others.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class HttpMemory {
 
-    /** Fits a socket's buffer, so it rarely stays in memory. */
+    /** A body of this size fits in a socket's buffer, so it rarely stays in memory. */
     static final int TINY_BYTES = 64 << 10;
 
     /** Long enough for a stalled client ahead in the queue to be disconnected. */
@@ -29,10 +29,10 @@ public final class HttpMemory {
     /** The part of the account's bytes that did not go through its queue. */
     private final AtomicLong bypassBytes = new AtomicLong();
 
-    /** What waiting requests hold. It is not charged to the account, where it would block what they wait for. */
+    /** The memory that waiting requests use. Charging it to the account would block their own reservations. */
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** Belongs to the caller of {@link #isContended}. */
+    /** Accessed only by {@link #isContended}. */
     private long refusalsSeen;
 
     HttpMemory(MemoryAccount account) {
@@ -44,14 +44,14 @@ public final class HttpMemory {
         return account.used();
     }
 
-    /** Whether somebody waits or was refused since the last call, or small bodies alone fill the share. */
+    /** Returns whether a request waits or was refused since the last call, or small bodies alone fill the share. */
     boolean isContended() {
         long before = refusalsSeen;
         refusalsSeen = account.refusals();
         return account.waiting() > 0 || refusalsSeen > before || bypassBytes.get() > account.limit();
     }
 
-    /** Whether bodies that could neither wait nor be refused have filled the share twice. */
+    /** Whether bodies that could neither wait nor be refused use more than twice the share. */
     boolean isExhausted() {
         return bypassBytes.get() > 2 * account.limit();
     }
@@ -67,7 +67,7 @@ public final class HttpMemory {
 
         private boolean isClosed;
 
-        /** Holds at least so many bytes, if there is room now. */
+        /** Grows the charge to {@code total} bytes, and returns false if the share is too full. */
         public synchronized boolean tryGrowTo(long total) {
             long more = total - bytes;
             if (isClosed || more <= 0) {
@@ -87,7 +87,7 @@ public final class HttpMemory {
             return mayBypass;
         }
 
-        /** For a body of unknown size that cannot wait. It may exceed the share while it is the only large one. */
+        /** Grows the charge of a body that cannot wait. The body may exceed the share if it is the only large one. */
         public synchronized void growToOrRefuse(long total) {
             if (total <= TINY_BYTES || tryGrowTo(total)) {
                 return;
@@ -98,7 +98,7 @@ public final class HttpMemory {
             set(total);
         }
 
-        /** Counts what is in memory already, even beyond the limit. */
+        /** Charges bytes that are already in memory, even beyond the limit. */
         public synchronized void resize(long total) {
             if (!isClosed) {
                 long change = Math.max(total - bytes, -bypassed);
@@ -119,7 +119,7 @@ public final class HttpMemory {
         }
 
         /**
-         * Releases what is held, and completes on the executor when so many bytes are.
+         * Releases the current charge and waits for {@code total} bytes. The future completes on the executor.
          *
          * @param heldBytes what the request keeps in memory while it waits
          * @return fails with BROKER_BUSY if the wait is too long or too many wait
@@ -134,7 +134,7 @@ public final class HttpMemory {
                 waitingBytes.addAndGet(-heldBytes);
                 return CompletableFuture.failedFuture(refusal());
             }
-            // A body near or above the limit would otherwise wait for an empty share, which small ones may never leave.
+            // A body near or above the limit would otherwise wait for an empty share, which may never happen.
             Reservation reservation = account.reserve(Math.min(total + headroom, account.limit() - 2 * headroom));
             return reservation
                     .granted(executor)

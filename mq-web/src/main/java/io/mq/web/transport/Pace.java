@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Decides when a client sends or reads too slowly. Only time in which the node waits for the client counts.
  *
- * <p>Safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class Pace {
 

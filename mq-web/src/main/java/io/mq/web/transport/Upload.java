@@ -15,7 +15,7 @@ import org.glassfish.grizzly.memory.MemoryManager;
 /** Collects the body of one request as it arrives, and charges it to the memory budget. Used by one thread at a time. */
 final class Upload {
 
-    /** What was read, the text or array that is made of it, the message, and the batch that has it. */
+    /** A body is in memory four times: as received, decoded, as a message and in its batch. */
     static final int COPIES = 4;
 
     /** A larger body is kept only for a caller who has signed in. */
@@ -35,7 +35,7 @@ final class Upload {
     private boolean isSignedIn;
 
     /**
-     * @param declaredBytes negative if the request does not say
+     * @param declaredBytes negative if the request has no Content-Length
      * @param signIn completes at once or on a worker thread
      */
     Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
@@ -101,12 +101,13 @@ final class Upload {
         return exchange.refusal().isPresent();
     }
 
-    /** Whether to answer without waiting for the rest. */
+    /** Returns whether to respond without reading the rest of the body. */
     boolean isAbandoned() {
         return isRefused() && receivedBytes > DISCARDED_BYTES_MAX;
     }
 
     /** The whole body; empty if it was refused. */
+    @SuppressWarnings("ByteBufferBackingArray") // Each block starts at index 0 of its array.
     Buffer finish(MemoryManager<?> buffers) {
         exchange.requestMemory().resize(COPIES * body.size());
         CompositeBuffer whole = CompositeBuffer.newBuffer(buffers);

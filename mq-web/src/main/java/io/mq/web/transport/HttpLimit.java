@@ -1,0 +1,32 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.time.Duration;
+import java.util.Map;
+
+/** The HTTP limits that are derived from the heap size, but are not shares of the memory budget. */
+enum HttpLimit {
+    CONNECTIONS("http-connections", "HTTP connections are open", "reuse or close connections"),
+    LONG_POLLS("http-long-polls", "REST requests wait for messages", "try again later, consume over gRPC"),
+    HEADERS("http-headers", "bytes may be used for the URLs and headers of open requests", "try again later");
+
+    private final String label;
+    private final String counted;
+    private final String advice;
+
+    HttpLimit(String label, String counted, String advice) {
+        this.label = label;
+        this.counted = counted;
+        this.advice = advice;
+    }
+
+    BrokerException refusal(long max) {
+        return BrokerException.of(
+                        Reason.BROKER_BUSY,
+                        "%d %s at this node, which is the limit '%s'; %s, or raise the heap (-Xmx)"
+                                .formatted(max, counted, label, advice),
+                        Map.of("limit", label, "max", Long.toString(max)))
+                .retryAfter(Duration.ofSeconds(1));
+    }
+}
