@@ -88,7 +88,7 @@ class CompressedBatchesIT {
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             e -> assertThat(e.getStatus().getCode()).isEqualTo(Code.INVALID_ARGUMENT))
-                    .hasMessageContaining("records cannot be restored from " + codec)
+                    .hasMessageContaining("records cannot be decompressed from " + codec)
                     .hasMessageContaining(TOPIC);
         }
         assertThat(client.admin().describeTopic(TOPIC).join().messages()).isZero();

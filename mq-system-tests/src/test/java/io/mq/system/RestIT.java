@@ -348,7 +348,7 @@ class RestIT {
         assertThat(partition.getInt("committedOffset")).isEqualTo(2);
         assertThat(partition.getString("metadata")).isEqualTo("step 1");
         assertThat(rest.delete("/api/v1/groups/billing").statusCode()).isEqualTo(204);
-        assertProblem(rest.get("/api/v1/groups/billing"), 404, "GROUP_NOT_FOUND", "committed nothing");
+        assertProblem(rest.get("/api/v1/groups/billing"), 404, "GROUP_NOT_FOUND", "no committed offsets");
     }
 
     @Test
@@ -373,7 +373,7 @@ class RestIT {
                 rest.json("POST", url, "{\"topic\": \"sought\"}"),
                 400,
                 "INVALID_FIELD",
-                "to or offset or time must be there");
+                "to or offset or time is required");
         assertProblem(
                 rest.json("POST", url, "{\"topic\": \"sought\", \"to\": \"somewhere\"}"),
                 400,

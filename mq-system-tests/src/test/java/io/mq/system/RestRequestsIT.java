@@ -33,7 +33,7 @@ class RestRequestsIT extends RequestsContract {
 
     @ParameterizedTest
     @CsvSource({
-        "POST, /api/v1/topics/%E4/messages, 400, path has bytes that are no UTF-8",
+        "POST, /api/v1/topics/%E4/messages, 400, path has bytes that are not valid UTF-8",
         "GET, /nothing, 404, NOT_FOUND",
         "GET, /api/v2/topics, 404, NOT_FOUND",
         "GET, /problem, 404, NOT_FOUND",

@@ -50,7 +50,7 @@ class StartIT {
         assertRefused(
                 options.with("mq.checkpoint.interval", "soon"),
                 BAD_CONFIGURATION,
-                "mq.checkpoint.interval=soon is no time span such as 250ms, 10s, 5m, 2h or 7d");
+                "mq.checkpoint.interval=soon is not a duration such as 250ms, 10s, 5m, 2h or 7d");
     }
 
     @Test
@@ -109,7 +109,7 @@ class StartIT {
         Files.createDirectory(options.dataDirectory());
         Files.writeString(options.dataDirectory().resolve("node.properties"), "format=999\nnode-id=n1\n");
 
-        assertRefused(options, NEWER_DATA_FORMAT, "says data format 999");
+        assertRefused(options, NEWER_DATA_FORMAT, "has data format 999");
     }
 
     @Test

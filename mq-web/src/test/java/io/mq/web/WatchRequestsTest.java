@@ -116,7 +116,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
                         topic + "/messages?fromOffset=2&toOffset=1",
                         "above toOffset",
                         topic + "/tail?cursor=____",
-                        "begin anew",
+                        "start over",
                         queue + "/reasons?state=leased",
                         "dead, parked")
                 .forEach(

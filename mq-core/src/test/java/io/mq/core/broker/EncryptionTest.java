@@ -413,7 +413,7 @@ class EncryptionTest {
                 .isThrownBy(() -> fixture.fetch(TOPIC, 0, 0))
                 .satisfies(e ->
                         assertThat(((BrokerException) e.getCause()).reason()).isEqualTo(Reason.CORRUPT_DATA))
-                .withMessageContaining(segments.get(0) + "@0: the encrypted batch of offset 0 was changed");
+                .withMessageContaining(segments.get(0) + "@0: the encrypted batch at offset 0 was modified");
         assertThat(fixture.broker().status().damages()).isEqualTo(1);
     }
 

@@ -203,7 +203,7 @@ class SearchTest {
 
         assertThatThrownBy(() ->
                         broker.searches().tail(query("", 1, cursor), 0, LONG).join())
-                .hasMessageContaining("begin anew");
+                .hasMessageContaining("start over");
     }
 
     @Test

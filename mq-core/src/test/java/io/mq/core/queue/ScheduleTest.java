@@ -71,7 +71,7 @@ class ScheduleTest extends QueueFixture {
 
         assertThat(texts(receive(5))).containsExactly("yes");
         assertThatThrownBy(() -> fixture.broker().publisher().cancel(TOPIC, due).join())
-                .hasMessageContaining("has joined the topic");
+                .hasMessageContaining("has already been appended to the topic");
     }
 
     @Test

@@ -70,11 +70,11 @@ class ClusterConfigTest {
 
     @Test
     void seedsThatAreNoneAreRefused() {
-        assertRefused("beside others", "mq.cluster.seeds", "dns:mq.example:7800,127.0.0.1:7800");
-        assertRefused("an address behind dns:", "mq.cluster.seeds", "dns:127.0.0.1:7800");
+        assertRefused("with other entries", "mq.cluster.seeds", "dns:mq.example:7800,127.0.0.1:7800");
+        assertRefused("an IP address after dns:", "mq.cluster.seeds", "dns:127.0.0.1:7800");
         assertRefused("host:port", "mq.cluster.seeds", "dns:mq.example");
         assertRefused("has no host", "mq.cluster.seeds", "dns::7800");
-        assertRefused("has no such port", "mq.cluster.seeds", "dns:mq.example:0");
+        assertRefused("has an invalid port", "mq.cluster.seeds", "dns:mq.example:0");
         assertRefused("mq.cluster.size=0", "mq.cluster.seeds", "dns:mq.example:7800", "mq.cluster.size", "0");
         assertRefused("mq.cluster.size=many", "mq.cluster.seeds", "dns:mq.example:7800", "mq.cluster.size", "many");
     }

@@ -33,7 +33,7 @@ class DamagedMessagesTest {
             cluster.publish("another one takes this");
             assertThat(cluster.node(damaged).broker().status().health().problems())
                     .anyMatch(problem -> problem.startsWith("stored messages are damaged: "))
-                    .anyMatch(problem -> problem.contains("start this one with an empty data directory"));
+                    .anyMatch(problem -> problem.contains("start this node with an empty data directory"));
         }
     }
 

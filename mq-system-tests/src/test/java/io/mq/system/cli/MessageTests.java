@@ -104,7 +104,7 @@ abstract class MessageTests extends WithNode {
 
         assertThat(run("publish NAME --json -f lines").failed(1))
                 .contains("line 3", "'payload'", "nothing was published");
-        assertThat(run("publish NAME --json", lines).failed(1)).contains("line 3", "all up to line 1 is published");
+        assertThat(run("publish NAME --json", lines).failed(1)).contains("line 3", "all messages up to line 1 were published");
         assertThat(run("consume NAME -e").ok()).isEqualTo("{\"id\":1.50}\n");
     }
 
@@ -114,7 +114,7 @@ abstract class MessageTests extends WithNode {
 
         assertThat(run("publish NAME", "a\nb\n" + "c".repeat(2000) + "\n").failed(1))
                 .contains("line 3: ")
-                .containsAnyOf("published: 2, not published: 1, unknown: 0", "all up to line 2");
+                .containsAnyOf("published: 2, not published: 1, unknown: 0", "all messages up to line 2");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
     }
 
@@ -123,7 +123,7 @@ abstract class MessageTests extends WithNode {
         run("topic create NAME").ok();
         run("group create NAME").ok();
 
-        assertThat(run("publish NAMEs text").failed(1)).contains("the nearest is '" + name + "'");
+        assertThat(run("publish NAMEs text").failed(1)).contains("the closest match is '" + name + "'");
         assertThat(run("group seek NAMEs NAME --to 0").failed(1)).contains("there is no group");
     }
 

@@ -110,7 +110,7 @@ abstract class ProcessTests extends WithNode {
 
         signal("INT", publish);
 
-        assertThat(ends(publish, 130)).isEqualTo("mq: stopped; all up to line 2 is published, and no more\n");
+        assertThat(ends(publish, 130)).isEqualTo("mq: stopped; all messages up to line 2 were published, and no later ones\n");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
     }
 
@@ -147,7 +147,7 @@ abstract class ProcessTests extends WithNode {
 
         signal("KILL", terminal);
 
-        awaitIn("said", "stopped; group '" + name + "' has moved on by 1 message");
+        awaitIn("said", "stopped; group '" + name + "' advanced by 1 message");
         assertThat(json("group describe NAME").number("lag")).isZero();
     }
 
